@@ -1283,6 +1283,8 @@ files:
         return members(text, at, depth, first == 123 and "}" or "]")
       end
 
+      F.json_value = value
+
       -- The object that the whole text is, or nil. The text is UTF-8 (RFC 8725, 3.7).
       function F.json_object(text)
         local start = text and utf8.len(text) and text:match("^[ \t\r\n]*(){")
@@ -1295,6 +1297,86 @@ files:
       function F.member(object, name)
         if type(object) ~= "table" or object[name] == NULL then return nil end
         return object[name]
+      end
+      end
+      do -- lazy-json.lua
+      -- Reads only those members of an object that a route asks for. A token has some twenty, and Lua takes long for each.
+      -- A regular expression checks the whole text first. It knows the compact JSON of usual issuers, and leaves all else to json.lua.
+      local F = features
+      local LONGEST, DEEPEST, MOST_MEMBERS = 4096, 4, 36
+
+      local TEXT = [["(?:[ !#-\[\]-~]++|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4}|[\xC2-\xDF][\x80-\xBF]|[\xE1-\xEC][\x80-\xBF]{2})*+"]]
+      local SCALAR = TEXT .. [[|-?\d++(?:\.\d++)?+|true|false|null]]
+      local LIST = [[\[(?:(?:]] .. SCALAR .. [[)(?:,(?!\])|(?=\])))*+\]] .. "]"
+      -- Without escapes, so that a name has one spelling.
+      local NAME = [[("[ !#-\[\]-~]*+":)]]
+
+      -- The members up to the end of an object, unchecked. `guard` stands before each of their texts, but not in nested objects.
+      local function skipped(depth, guard)
+        local nested = depth > 1 and [[|\{]] .. skipped(depth - 1, "") .. [[\}]] or ""
+        return "(?:" .. guard .. [["[^"\\]*+(?:\\.[^"\\]*+)*+"|[^"{}]++]] .. nested .. ")*+"
+      end
+
+      -- In a nested object, each name is searched among the following ones.
+      local function any_value(depth)
+        if depth == 0 then return SCALAR .. "|" .. LIST end
+        local only_once = "(?=" .. skipped(depth, [[(?!\g{-1})]]) .. [[\})]]
+        return any_value(0) .. [[|\{(?:]] .. NAME .. only_once .. "(?:" .. any_value(depth - 1) .. [[)(?:,(?!\})|(?=\})))*+\}]]
+      end
+
+      -- The outermost object is too long for that. Each name has a group, and is compared with the former groups.
+      local function outermost_object()
+        local members, former = NAME .. "(?&value)", ""
+        for index = 1, MOST_MEMBERS - 1 do
+          former = former .. [[(?!\g{]] .. index .. "})"
+          members = members .. "(?:," .. former .. NAME .. "(?&value))?+"
+        end
+        return [[^\{]] .. members .. [[\}\z(?(DEFINE)(?<value>(?>]] .. any_value(DEEPEST - 1) .. ")))"
+      end
+
+      -- Compiled at the first use, since that would add milliseconds for each thread to each reload.
+      local function test_by(pattern_of)
+        local regex
+        return function(text)
+          regex = regex or select(2, assert(Regex.new(pattern_of(), true)))
+          return regex:exec(text)
+        end
+      end
+
+      -- At the limit, HAProxy reports a mismatch.
+      local is_usual = test_by(function() return "(*LIMIT_MATCH=20000)" .. outermost_object() end)
+      local ends_in_outermost = test_by(function() return [[^\{]] .. skipped(DEEPEST, "") .. [[\z]] end)
+
+      local SOURCE, Lazy = {}, {}
+
+      local function read_all(members, name)
+        for key, value in pairs(F.json_object(members[SOURCE])) do
+          members[key] = value
+        end
+        return setmetatable(members, nil)[name]
+      end
+
+      local names = F.cache(1 << 16)
+
+      -- The text by which a name is found. With other signs, it could also be found between the items of a list.
+      local function spelling(name) return names.put(name, name:find('^[%w_][^"\\]*$') and '"' .. name .. '":' or false, 200 + 2 * #name) end
+
+      function Lazy.__index(members, name)
+        local text, spelled = members[SOURCE], names.values[name] or spelling(name)
+        if not spelled then return read_all(members, name) end
+        local first, last = text:find(spelled, 1, true)
+        if not first then return nil end
+        local nested = text:find("{", 2, true)
+        if nested and nested < first and not ends_in_outermost(text:sub(1, first - 1)) then return read_all(members, name) end
+        local value = F.json_value(text, last + 1, 2)
+        members[name] = value
+        return value
+      end
+
+      -- As F.json_object, but the members cannot be listed.
+      function F.lazy_json_object(text)
+        if text and #text <= LONGEST and is_usual(text) then return setmetatable({ [SOURCE] = text }, Lazy) end
+        return F.json_object(text)
       end
       end
       do -- identity.lua
@@ -1329,13 +1411,16 @@ files:
         return fetch:req_fhdr_cnt(name) == 1 and fetch:req_fhdr(name) or nil
       end
 
-      -- A claim by its name, or else by a path such as realm_access.roles.
-      local function claim(claims, name)
-        if claims[name] ~= nil or not name:find(".", 1, true) then return F.member(claims, name) end
-        for part in name:gmatch("[^.]+") do
-          claims = F.member(claims, part)
+      -- A claim by its name, or else by a path such as realm_access.roles. The names in a path may have dots, and the longest one counts.
+      local function claim(claims, path)
+        local name = path
+        while name and claims[name] == nil do
+          name = name:match("^(.*)%.")
         end
-        return claims
+        local value = name and F.member(claims, name)
+        if name == path then return value end
+        if type(value) ~= "table" then return nil end
+        return claim(value, path:sub(#name + 2))
       end
 
       F.claim = claim
@@ -1484,7 +1569,7 @@ files:
       end
 
       -- A key counts only with the algorithms that the controller has listed for it. With "none", or with HS256 and a public key, HAProxy
-      -- would accept a token that anybody can make.
+      -- would accept a token that needs no secret.
       local function candidates(header, keys)
         local kid, found = header.kid and F.escape(header.kid), { algorithm = header.alg, keys = keys }
         for id, algorithms, key in keys:gmatch("([^:|]*):([^:|]*):([^|]*)") do
@@ -1548,7 +1633,16 @@ files:
         forged = { token = token, keys = signers.keys }
       end
 
-      -- -> { token, keys, algorithm, claims, bytes }; or nil, and why not
+      -- json.lua keeps an integer beyond 64 bits as text.
+      local function time_of(claim)
+        local number = type(claim) == "string" and claim:find("^%-?%d+$") and tonumber(claim)
+        return math.type(number) == "float" and number or claim
+      end
+
+      -- Not all issuers give their tokens for a logout a `typ` (OpenID Connect Back-Channel Logout, 2.4).
+      local LOGOUT = "http://schemas.openid.net/event/backchannel-logout"
+
+      -- -> { token, keys, algorithm, claims, exp, nbf, bytes }; or nil, and why not
       local function verified(r, token, keys)
         if not COMPACT:exec(token) then return nil, "malformed" end
         local first = token:find(".", 1, true)
@@ -1556,9 +1650,11 @@ files:
         local signers, why = signers_of(r.txn, token:sub(1, first - 1), keys)
         if not signers then return nil, why end
         if not is_signed(r, token, #token - second, signers) then return nil, "wrong signature or unknown key" end
-        local claims = F.json_object(r.txn.c:ub64dec(token:sub(first + 1, second - 1)))
+        local claims = F.lazy_json_object(r.txn.c:ub64dec(token:sub(first + 1, second - 1)))
         if not claims then return nil, "malformed" end
-        return { token = token, keys = signers.keys, algorithm = signers.algorithm, claims = claims, bytes = #token }
+        if F.member(claims.events, LOGOUT) then return nil, "unsupported kind" end
+        local exp, nbf = time_of(claims.exp), time_of(claims.nbf)
+        return { token = token, keys = signers.keys, algorithm = signers.algorithm, claims = claims, exp = exp, nbf = nbf, bytes = #token }
       end
 
       -- Tokens with a right signature, by their end, which Lua hashes faster. An entry holds only for the keys that it was checked with.
@@ -1573,18 +1669,9 @@ files:
         return new and signed.put(ending, new, 800 + 5 * #token + #keys), why
       end
 
-      -- json.lua keeps an integer beyond 64 bits as text.
-      local function time_of(claim)
-        local number = type(claim) == "string" and claim:find("^%-?%d+$") and tonumber(claim)
-        return math.type(number) == "float" and number or claim
-      end
-
       -- The leeway is added to the time, since the claims may be the largest integers.
-      local function why_untimely(claims, leeway)
-        local now, exp, nbf = os.time(), claims.exp, claims.nbf
-        if type(exp) == "string" or type(nbf) == "string" then
-          exp, nbf = time_of(exp), time_of(nbf)
-        end
+      local function why_untimely(known, leeway)
+        local now, exp, nbf = os.time(), known.exp, known.nbf
         if type(exp) ~= "number" then return "no expiry" end
         if now - leeway >= exp then return "expired" end
         if nbf ~= nil and (type(nbf) ~= "number" or now + leeway < nbf) then return "not valid yet" end
@@ -1609,7 +1696,7 @@ files:
       local function refusal(known, jwt)
         local claims = known.claims
         if jwt.algorithms and not jwt.algorithms[known.algorithm] then return invalid("wrong algorithm") end
-        if jwt.issuer and claims.iss ~= jwt.issuer then return invalid("wrong issuer") end
+        if jwt.issuer and claims.iss ~= jwt.issuer and claims.iss ~= (jwt.shortIssuer or jwt.issuer) then return invalid("wrong issuer") end
         if not is_for(claims.aud, jwt.audiences) then return invalid("wrong audience") end
         local unmet = F.unmet_rule(claims, jwt.claims)
         if unmet then return unmet.values and forbidden("") or invalid("a claim is missing") end
@@ -1625,7 +1712,7 @@ files:
         local token = token_of(r, jwt)
         if not token then return F.refusal(401, { F.challenge(r, "Bearer") }) end
         local known, why = read(r, token, keys)
-        why = why or why_untimely(known.claims, jwt.leeway)
+        why = why or why_untimely(known, jwt.leeway)
         if why then return invalid(why) end
         local identity, answer = F.judged(r, known, jwt, refusal)
         return answer or F.lacks_room(r, identity) or F.admit(r, identity)
@@ -1725,7 +1812,7 @@ files:
       -- Cookie headers with a right signature. An entry holds only for the keys and the site that it was checked with.
       local signed = F.cache(8 << 20)
 
-      -- -> { claims, until, others = the cookies for the application }, or nil
+      -- -> { claims, until, retry, others = the cookies for the application }, or nil
       local function read(r, oidc, site, keys)
         local sent = sent_cookies(r)
         local known = signed.values[sent]
@@ -1735,6 +1822,7 @@ files:
         local session = verified(r.txn, whole, site, keys)
         if not session then return nil end
         known = { keys = keys, site = site, claims = session.claims, ["until"] = session["until"], others = others, bytes = #sent }
+        known.retry = session.retry
         return signed.put(sent, known, 1000 + 5 * #sent)
       end
 
@@ -1776,6 +1864,8 @@ files:
         if not session and not is_fast and not navigates(r) then return F.refusal(401, { NO_STORE, F.challenge(r, "Cookie") }) end
         if not session or os.time() >= session["until"] then return ask(r, oidc, site, "session") end
         local identity, answer = F.judged(r, session, oidc, refusal)
+        -- The issuer has not told all claims, which it may do now.
+        if answer and session.retry and os.time() >= session.retry then return ask(r, oidc, site, "session") end
         -- Cookies that arrive without blanks grow when they are joined, and could take the room of the claims.
         if is_fast and (answer or #session.others > session.bytes or F.lacks_room(r, identity)) then return F.NOT_FAST end
         -- Also before a refusal, since an error service gets the request's headers.

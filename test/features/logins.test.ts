@@ -171,7 +171,7 @@ forEachVersion(({ binary }) => {
   });
 
   test('a wrong secret gives no session, and the log names the cause but no secret', async () => {
-    expect((await new Visitor().open(app.replace('app', 'wrong'), 'ann')).status).toBeOneOf([403, 502]);
+    expect((await new Visitor().open(app.replace('app', 'wrong'), 'ann')).status).toBe(502);
     await expect.poll(() => run.stdout() + run.stderr(), POLL).toMatch(/wrong\.test.*(?:invalid_client|401)/);
     expect(run.stdout() + run.stderr()).not.toMatch(/guess|with-signs/);
   });

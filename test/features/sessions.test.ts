@@ -42,6 +42,10 @@ const GOOD: Readonly<Record<string, string>> = {
   'of the former key': made({ master: former }),
   'of the next key': made({ master: next }),
   'among others': `a=1; ${good};b=2`,
+  'with the deepest claim that an agent keeps': made(
+    {},
+    { claims: { a: JSON.parse('['.repeat(14) + ']'.repeat(14)) as unknown } },
+  ),
   'without a refresh token': made({}, { refreshToken: undefined }),
   'in four parts, in any order': annsParts.toReversed().join('; '),
   'beside a stale part': `${good}; ${annsParts[1]}`,
@@ -107,6 +111,10 @@ const rows: Rows = {
       [at('headers'), { status: 401 }],
       [at('groups', { claims: { groups: ['guests'] } }), { status: 403 }],
       [at('groups', { claims: {} }), { status: 403 }],
+      // The issuer has not told all claims. The agent is asked only in place of a refusal, and not at once.
+      [at('groups', { claims: {}, retry: seconds(-1) }), CLOSED],
+      [at('groups', { claims: {}, retry: seconds(3000) }), { status: 403 }],
+      [at('groups', { retry: seconds(-1) }), {}],
     ],
   },
   'for-the-agent': {

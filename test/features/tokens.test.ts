@@ -112,6 +112,9 @@ const BAD: Readonly<Record<string, string>> = {
   'a critical extension': raw({ ...ES, crit: ['exp'], exp: 1 }),
   'a payload that is not encoded': raw({ ...ES, crit: ['b64'], b64: false }),
   'a token for a logout': await token({}, { typ: 'logout+jwt' }),
+  'a token for a logout without typ': await token({
+    events: { 'http://schemas.openid.net/event/backchannel-logout': {} },
+  }),
   'a changed payload': `${head}.${part({ ...usual, sub: 'root' })}.${signature}`,
   'no signature': `${head}.${payload}.`,
   'a signature of zeros': resigned(Buffer.alloc(64)),
@@ -139,6 +142,9 @@ const BAD: Readonly<Record<string, string>> = {
   'another payload before the end of a known token': `${head}.${part({ ...usual, sub: 'bob' })}.${signature}`,
   'a claim twice': raw(ES, claimsAnd('"sub":"root"')),
   'a claim twice, once escaped': raw(ES, claimsAnd('"\\u0073ub":"root"')),
+  'a nested claim twice': raw(ES, claimsAnd('"a":{"b":1,"c":{},"b":2}')),
+  'an issuer only in a member': raw(ES, { a: { iss }, ...usual, iss: undefined }),
+  'the issuer without its scheme': await token({ iss: 'login.test' }),
   expired: await token({ exp: seconds(-31) }),
   'no expiry': raw(ES, { ...usual, exp: undefined }),
   'an expiry as text': raw(ES, { ...usual, exp: String(usual.exp) }),
@@ -279,6 +285,33 @@ const rows: Rows = {
     { jwt: { keys: String(edwards.publicKey.export({ type: 'spki', format: 'pem' })) } },
     'cannot verify EdDSA',
   ),
+  google: {
+    features: { jwt: { ...jwt, issuer: 'https://accounts.google.com' } },
+    asks: [
+      [await as({ iss: 'https://accounts.google.com' }), {}],
+      [await as({ iss: 'accounts.google.com' }), {}],
+      [await as({ iss: undefined }), unknown],
+    ],
+  },
+  ...Object.fromEntries(
+    [null, '', []].map((none, index) => {
+      const jwk = { ...p256.jwk, alg: none, use: none, key_ops: none, d: none, x5c: none, n: none };
+      return [
+        `empty-members-${index}`,
+        { features: { jwt: { ...jwt, keys: jwks({ jwk }) } }, asks: [[bearer(good), {}]] },
+      ];
+    }),
+  ),
+  'names-with-dots': {
+    features: { jwt: { ...jwt, claims: [{ name: 'kubernetes.io.access.shop.test.roles', values: ['a'] }] } },
+    asks: [
+      [await as({ 'kubernetes.io': { access: { shop: {}, 'shop.test': { roles: ['a'] } } } }), {}],
+      [await as({ kubernetes: { io: { access: { shop: { test: { roles: 'a' } } } } } }), {}],
+      [await as({ 'kubernetes.io': { access: { 'shop.test': { roles: ['b'] } } } }), { status: 403 }],
+      [await as({ 'kubernetes.io': { access: { 'shop.test': 'a' } } }), { status: 403 }],
+      [await as({ 'kubernetes.io': null }), { status: 403 }],
+    ],
+  },
   'any-audience': { features: { jwt: { keys, audiences: ['*'] } }, asks: [[await as({ aud: 'other' }), {}]] },
   scopes: {
     features: { jwt: { ...jwt, scopes: ['read', 'a.b'] } },

@@ -11,6 +11,8 @@ export interface Session {
   readonly since: number;
   readonly until: number;
   readonly claims: Readonly<Record<string, unknown>>;
+  /** Set if claims may be missing. From then on, HAProxy asks for a new session before it refuses the user. */
+  readonly retry?: number | undefined;
   readonly refreshToken?: string | undefined;
 }
 

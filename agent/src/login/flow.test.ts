@@ -3,11 +3,11 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { memoryLog } from '@haptic/core/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { Cookies } from './cookies.ts';
+import { Cookies, type Session } from './cookies.ts';
 import { Flow } from './flow.ts';
 import { guardedFetch } from './guarded-fetch.ts';
 import { nowInSeconds } from './issuer.ts';
-import type { Question } from './question.ts';
+import type { Answer, Question } from './question.ts';
 
 /** A browser's request whose session is due for a refresh at this issuer. */
 async function dueAt(listener: RequestListener, claims: object = {}, namespace = 'shop'): Promise<Question> {
@@ -56,6 +56,74 @@ test.each([
 ])('at a refresh, %s', async (_, listener, claims, status) => {
   const answer = await new Flow(memoryLog()).answer('session', await dueAt(listener, claims));
   expect(answer.status).toBe(status);
+});
+
+const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
+const sent = ({ cookies = [] }: Answer): string => cookies.map((one) => one.split(';')[0]).join('; ');
+
+interface Issued {
+  readonly claims?: object;
+  readonly tokens?: readonly [number, object];
+  readonly user?: readonly [number, object];
+}
+
+/** Signs in at an issuer that gives these answers. The library checks no signature of a token that the issuer itself has sent. */
+async function signIn({ claims, tokens = [200, {}], user = [200, { groups: ['staff'] }] }: Issued) {
+  let idToken = '';
+  const due = await dueAt(({ url }, response) => {
+    const [status, body] = url === '/userinfo' ? user : tokens;
+    response.writeHead(status, { 'content-type': 'application/json' });
+    const usual =
+      url === '/userinfo' ? { sub: 'ann' } : { access_token: 'a', token_type: 'bearer', id_token: idToken };
+    response.end(JSON.stringify({ ...usual, ...body }));
+  });
+  const [flow, question] = [new Flow(memoryLog()), { ...due, path: '/shop/oauth2', cookie: '' }];
+  const start = await flow.answer('session', question);
+  const { state, nonce } = Object.fromEntries(new URL(start.location!).searchParams);
+  const [iss, iat] = [due.login.server.issuer, nowInSeconds()];
+  idToken = `${part({ alg: 'RS256' })}.${part({ iss, aud: 'client', sub: 'ann', iat, exp: iat + 600, nonce, ...claims })}.AA`;
+  const callback = (cookie: string) =>
+    flow.answer('callback', { ...question, uri: `/?code=a&state=${state}`, cookie });
+  const answer = await callback(sent(start));
+  return { answer, callback, due, session: new Cookies({ ...question, cookie: sent(answer) }).session() };
+}
+
+const nested = (levels: number): unknown => (levels === 0 ? 1 : [nested(levels - 1)]);
+
+test.each<[string, Issued, object?]>([
+  ['null for what it lacks', { tokens: [200, { refresh_token: null, scope: null, expires_in: null }] }],
+  ['an empty refresh token', { tokens: [200, { refresh_token: '' }] }],
+  ['null for a claim that only userinfo has', { claims: { groups: null } }],
+  ['a claim of too many levels', { claims: { a: nested(14), b: nested(15) } }, { a: nested(14) }],
+  ['a link to a picture', { claims: { picture: 'https://a.test/' } }, { picture: 'https://a.test/' }],
+  ['a whole picture', { claims: { picture: `data:image/png;base64,${'A'.repeat(20_000)}` } }],
+])('a user signs in at an issuer that sends %s', async (_, issued, more = {}) => {
+  const { session, due } = await signIn(issued);
+  expect(session?.claims).toEqual({ iss: due.login.server.issuer, sub: 'ann', groups: ['staff'], ...more });
+  expect(session?.retry).toBeUndefined();
+});
+
+test.each([401, 429, 503])(
+  'after the status %i of userinfo, a session says when to ask again',
+  async (status) => {
+    const { since, retry } = (await signIn({ user: [status, {}] })).session as Session;
+    expect(retry).toBeGreaterThan(since);
+  },
+);
+
+test.each([
+  ['invalid_grant', 403],
+  ['invalid_client', 502],
+  ['unauthorized_client', 502],
+])('the error %s of the token endpoint gives %i', async (error, status) => {
+  const { answer } = await signIn({ tokens: [400, { error }] });
+  expect(answer).toEqual({ status, text: `the issuer has refused: ${error}` });
+});
+
+test('an old callback leads a user with a valid session to the application', async () => {
+  const { answer, callback, due } = await signIn({});
+  expect(await callback(sent(answer))).toEqual({ status: 302, location: 'http://app.test/shop/' });
+  expect([(await callback(due.cookie)).status, (await callback('')).status]).toEqual([400, 400]);
 });
 
 test('a slow issuer holds a bounded number of questions, and none of another namespace', async () => {

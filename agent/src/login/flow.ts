@@ -1,6 +1,6 @@
 import type { Log } from '@haptic/core/contract';
 import { Cookies, type Session } from './cookies.ts';
-import { Issuer, nowInSeconds, reasonOf, refusalOf, type Attempt } from './issuer.ts';
+import { Issuer, nowInSeconds, reasonOf, refusalOf, refusesUser, type Attempt } from './issuer.ts';
 import type { Answer, Question } from './question.ts';
 
 /** A user has this many seconds to sign in, in this many tabs at once. */
@@ -43,7 +43,7 @@ export class Flow {
       this.#failed(question, error);
       const refusal = refusalOf(error);
       if (refusal !== undefined && action === 'callback')
-        return { status: 403, text: `the issuer has refused: ${refusal}` };
+        return { status: refusesUser(error) ? 403 : 502, text: `the issuer has refused: ${refusal}` };
       return { status: 502, text: 'the issuer gives no valid answer' };
     }
   }
@@ -63,11 +63,15 @@ export class Flow {
     const query = new URLSearchParams(question.uri.replace(/^[^?]*/, ''));
     const state = query.get('state') ?? '';
     const started = JSON.parse(cookies.sealed(suffixOf(state)) ?? 'null') as Started | null;
-    if (started?.state !== state || started.until < nowInSeconds())
+    if (started?.state !== state || started.until < nowInSeconds()) {
+      // The user has gone back in the browser, or has signed in in another of many tabs.
+      if ((cookies.session()?.until ?? 0) > nowInSeconds())
+        return { status: 302, location: question.base + question.path.replace(/[^/]*$/, '') };
       return {
         status: 400,
         text: 'this sign-in has expired, or another browser has started it; open the page again',
       };
+    }
     const session = await this.#limited(question, () => issuer.finish(started, query));
     const answer = this.#withSession(question, cookies, session, { status: 302, location: started.target });
     return { ...answer, cookies: [...(answer.cookies ?? []), ...cookies.remove([suffixOf(state)])] };
@@ -104,7 +108,10 @@ export class Flow {
   }
 
   #withSession({ login }: Question, cookies: Cookies, session: Session, answer: Answer): Answer {
-    const set = cookies.setSession(session, session.since + login.lifetime - nowInSeconds());
+    const seconds = session.since + login.lifetime - nowInSeconds();
+    // Some issuers put the whole image into this claim.
+    const withoutPicture = { ...session, claims: { ...session.claims, picture: undefined } };
+    const set = cookies.setSession(session, seconds) ?? cookies.setSession(withoutPicture, seconds);
     return set
       ? { ...answer, cookies: set }
       : { status: 502, text: 'the claims of this user do not fit into the cookies' };

@@ -8,6 +8,10 @@ import type { Login } from './question.ts';
 const TIMEOUT_SECONDS = 4;
 /** A session with a refresh token is renewed when its access token ends, within these limits. Seconds. */
 const [SOONEST, USUAL, LATEST] = [2, 300, 3600];
+/** The seconds until an issuer is asked again for the claims that it has not told. */
+const RETRY = 10;
+/** json.lua refuses a session with a claim of more levels. */
+const DEEPEST = 14;
 /** Claims about the ID token itself. */
 const OF_TOKEN = new Set(['aud', 'azp', 'exp', 'iat', 'nbf', 'jti', 'nonce', 'at_hash', 'c_hash', 's_hash']);
 /** Claims that only ID tokens have. */
@@ -37,7 +41,9 @@ export class Issuer {
     const server = login.server as client.ServerMetadata;
     this.#config = new client.Configuration(server, login.clientId, undefined, authentication(login, server));
     this.#config.timeout = TIMEOUT_SECONDS;
-    this.#config[client.customFetch] = guardedFetch(login);
+    const fetch = guardedFetch(login);
+    this.#config[client.customFetch] = async (url, how) =>
+      how.method === 'POST' ? await withoutEmptyMembers(await fetch(url, how)) : await fetch(url, how);
     // For an issuer in the cluster. The operator has allowed its host.
     if (server.issuer.startsWith('http:')) client.allowInsecureRequests(this.#config);
   }
@@ -100,14 +106,20 @@ export class Issuer {
   async #session(tokens: Tokens, before: Omit<Session, 'until'>): Promise<Session> {
     const [ofToken, ofUser] = [tokens.claims(), await this.#userInfo(tokens, String(before.claims['sub']))];
     // New claims replace all former ones, so that a user loses a group that the issuer no longer names.
-    const all = Object.entries((ofToken ?? ofUser) ? { ...ofUser, ...ofToken } : before.claims);
+    const all = ((ofToken ?? ofUser) ? [ofUser, ofToken] : [before.claims]).flatMap((one) =>
+      Object.entries(one ?? {}),
+    );
+    const kept = all.filter(
+      ([name, value]) => !OF_TOKEN.has(name) && value !== null && !isDeeper(value, DEEPEST),
+    );
     const refreshToken = tokens.refresh_token ?? before.refreshToken;
     const renewal =
       nowInSeconds() + Math.min(Math.max(Math.floor(tokens.expires_in ?? USUAL), SOONEST), LATEST);
     return {
       since: before.since,
       until: Math.min(before.since + this.#login.lifetime, refreshToken ? renewal : Infinity),
-      claims: Object.fromEntries(all.filter(([name]) => !OF_TOKEN.has(name))),
+      claims: Object.fromEntries(kept),
+      retry: !ofUser && this.#login.server['userinfo_endpoint'] ? nowInSeconds() + RETRY : undefined,
       refreshToken,
     };
   }
@@ -125,6 +137,22 @@ export class Issuer {
   }
 }
 
+function isDeeper(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return levels === 0 || Object.values(value).some((item) => isDeeper(item, levels - 1));
+}
+
+/** Some issuers write a token that they do not give as null or as an empty text, which the library refuses. */
+async function withoutEmptyMembers(answer: Response): Promise<Response> {
+  const body: unknown = await answer
+    .clone()
+    .json()
+    .catch(() => undefined);
+  if (answer.status !== 200 || typeof body !== 'object' || body === null) return answer;
+  const given = Object.entries(body).filter(([, value]) => value !== null && value !== '');
+  return Response.json(Object.fromEntries(given));
+}
+
 function authentication({ clientId, clientSecret }: Login, server: client.ServerMetadata): client.ClientAuth {
   if (server.token_endpoint_auth_methods_supported?.includes('client_secret_basic') === false)
     return client.ClientSecretPost(clientSecret);
@@ -139,6 +167,12 @@ export function refusalOf(error: unknown): string | undefined {
     error instanceof client.AuthorizationResponseError || error instanceof client.ResponseBodyError;
   return isRefusal ? error.error.replaceAll(/\W/g, '').slice(0, 64) : undefined;
 }
+
+/** Whether the issuer has refused the user or the code. Its other errors, such as `invalid_client`, are for the owner of the route to mend. */
+export const refusesUser = (error: unknown): boolean =>
+  error instanceof client.AuthorizationResponseError ||
+  refusalOf(error) === 'invalid_grant' ||
+  refusalOf(error) === 'access_denied';
 
 /** For the log. The errors of the library also hold tokens. */
 export function reasonOf(error: unknown): string {

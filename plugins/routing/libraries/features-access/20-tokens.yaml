@@ -51,6 +51,7 @@ files:
     formerly: ['3a4056608e64', 'e349d7b8d05c']
     template: |
       {# lua json.lua #}
+      {# lua lazy-json.lua #}
       {# lua identity.lua #}
       {# lua jwt/step.lua #}
       {# lua api-key/step.lua #}

@@ -29,13 +29,16 @@ function F.only_header(r, name)
   return fetch:req_fhdr_cnt(name) == 1 and fetch:req_fhdr(name) or nil
 end
 
--- A claim by its name, or else by a path such as realm_access.roles.
-local function claim(claims, name)
-  if claims[name] ~= nil or not name:find(".", 1, true) then return F.member(claims, name) end
-  for part in name:gmatch("[^.]+") do
-    claims = F.member(claims, part)
+-- A claim by its name, or else by a path such as realm_access.roles. The names in a path may have dots, and the longest one counts.
+local function claim(claims, path)
+  local name = path
+  while name and claims[name] == nil do
+    name = name:match("^(.*)%.")
   end
-  return claims
+  local value = name and F.member(claims, name)
+  if name == path then return value end
+  if type(value) ~= "table" then return nil end
+  return claim(value, path:sub(#name + 2))
 end
 
 F.claim = claim

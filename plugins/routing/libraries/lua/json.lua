@@ -81,6 +81,8 @@ function value(text, at, depth)
   return members(text, at, depth, first == 123 and "}" or "]")
 end
 
+F.json_value = value
+
 -- The object that the whole text is, or nil. The text is UTF-8 (RFC 8725, 3.7).
 function F.json_object(text)
   local start = text and utf8.len(text) and text:match("^[ \t\r\n]*(){")

@@ -104,6 +104,8 @@ export const jwtFeature = defineFeature({
   encode: (jwt) => ({
     ...encodedKeys(jwt),
     issuer: jwt.issuer,
+    // Google writes both into its tokens (OpenID Connect Core, 15.6.2).
+    shortIssuer: jwt.issuer === 'https://accounts.google.com' ? 'accounts.google.com' : undefined,
     audiences: jwt.audiences && new Set(jwt.audiences),
     algorithms: jwt.algorithms && new Set(jwt.algorithms),
     scopes: jwt.scopes,

@@ -23,7 +23,13 @@ export interface PublicKey {
 
 export type ReadKeys = { readonly keys: readonly PublicKey[] } | Problem;
 
-const keySet = z.object({ keys: z.array(z.unknown()) });
+/** Serializers write the members that a key lacks as null, an empty text or an empty list. */
+const isGiven = ([, value]: readonly [string, unknown]): boolean =>
+  value !== null && (value as { readonly length?: unknown }).length !== 0;
+const givenMembers = (key: unknown): object =>
+  Object.fromEntries(Object.entries(key instanceof Object ? key : {}).filter(isGiven));
+
+const keySet = z.object({ keys: z.array(z.unknown().transform(givenMembers)) });
 const signingKey = z.looseObject({
   kty: z.enum(['RSA', 'EC']),
   kid: z.string().default(''),
@@ -41,9 +47,7 @@ const PEM = /-----BEGIN (PUBLIC KEY|RSA PUBLIC KEY|CERTIFICATE)-----[^-]+-----EN
 export function readKeys(text: string): ReadKeys {
   const listed = keySet.safeParse(jsonOf(text)).data?.keys;
   // Others may have it too, and sign with it.
-  if (
-    listed ? listed.some((one) => Object.hasOwn(Object(one) as object, 'd')) : text.includes('PRIVATE KEY-')
-  )
+  if (listed ? listed.some((one) => 'd' in one) : text.includes('PRIVATE KEY-'))
     return { problem: 'expected only public keys, but found a private one' };
   const all = listed ?? text.match(PEM);
   if (all === null) return { problem: 'expected a JWKS, or public keys or certificates as PEM text' };

@@ -23,7 +23,7 @@ const READERS_OF_DER: readonly ((key: Buffer) => unknown)[] = [
   (key) => new X509Certificate(key),
 ];
 
-/** As PEM, JWK or DER, also in base64, as some issuers show theirs. Anybody who has a public key could sign with it. */
+/** As PEM, JWK or DER, also in base64, as some issuers show theirs. A public key is no secret, so it would let all clients sign. */
 function isKey(bytes: Buffer): boolean {
   const isRead = (form: Buffer) => (read: (key: Buffer) => unknown) => {
     try {

@@ -27,7 +27,7 @@ local function is_for_access(kind)
 end
 
 -- A key counts only with the algorithms that the controller has listed for it. With "none", or with HS256 and a public key, HAProxy
--- would accept a token that anybody can make.
+-- would accept a token that needs no secret.
 local function candidates(header, keys)
   local kid, found = header.kid and F.escape(header.kid), { algorithm = header.alg, keys = keys }
   for id, algorithms, key in keys:gmatch("([^:|]*):([^:|]*):([^|]*)") do
@@ -91,7 +91,16 @@ local function is_signed(r, token, signature_length, signers)
   forged = { token = token, keys = signers.keys }
 end
 
--- -> { token, keys, algorithm, claims, bytes }; or nil, and why not
+-- json.lua keeps an integer beyond 64 bits as text.
+local function time_of(claim)
+  local number = type(claim) == "string" and claim:find("^%-?%d+$") and tonumber(claim)
+  return math.type(number) == "float" and number or claim
+end
+
+-- Not all issuers give their tokens for a logout a `typ` (OpenID Connect Back-Channel Logout, 2.4).
+local LOGOUT = "http://schemas.openid.net/event/backchannel-logout"
+
+-- -> { token, keys, algorithm, claims, exp, nbf, bytes }; or nil, and why not
 local function verified(r, token, keys)
   if not COMPACT:exec(token) then return nil, "malformed" end
   local first = token:find(".", 1, true)
@@ -99,9 +108,11 @@ local function verified(r, token, keys)
   local signers, why = signers_of(r.txn, token:sub(1, first - 1), keys)
   if not signers then return nil, why end
   if not is_signed(r, token, #token - second, signers) then return nil, "wrong signature or unknown key" end
-  local claims = F.json_object(r.txn.c:ub64dec(token:sub(first + 1, second - 1)))
+  local claims = F.lazy_json_object(r.txn.c:ub64dec(token:sub(first + 1, second - 1)))
   if not claims then return nil, "malformed" end
-  return { token = token, keys = signers.keys, algorithm = signers.algorithm, claims = claims, bytes = #token }
+  if F.member(claims.events, LOGOUT) then return nil, "unsupported kind" end
+  local exp, nbf = time_of(claims.exp), time_of(claims.nbf)
+  return { token = token, keys = signers.keys, algorithm = signers.algorithm, claims = claims, exp = exp, nbf = nbf, bytes = #token }
 end
 
 -- Tokens with a right signature, by their end, which Lua hashes faster. An entry holds only for the keys that it was checked with.
@@ -116,18 +127,9 @@ local function read(r, token, keys)
   return new and signed.put(ending, new, 800 + 5 * #token + #keys), why
 end
 
--- json.lua keeps an integer beyond 64 bits as text.
-local function time_of(claim)
-  local number = type(claim) == "string" and claim:find("^%-?%d+$") and tonumber(claim)
-  return math.type(number) == "float" and number or claim
-end
-
 -- The leeway is added to the time, since the claims may be the largest integers.
-local function why_untimely(claims, leeway)
-  local now, exp, nbf = os.time(), claims.exp, claims.nbf
-  if type(exp) == "string" or type(nbf) == "string" then
-    exp, nbf = time_of(exp), time_of(nbf)
-  end
+local function why_untimely(known, leeway)
+  local now, exp, nbf = os.time(), known.exp, known.nbf
   if type(exp) ~= "number" then return "no expiry" end
   if now - leeway >= exp then return "expired" end
   if nbf ~= nil and (type(nbf) ~= "number" or now + leeway < nbf) then return "not valid yet" end
@@ -152,7 +154,7 @@ end
 local function refusal(known, jwt)
   local claims = known.claims
   if jwt.algorithms and not jwt.algorithms[known.algorithm] then return invalid("wrong algorithm") end
-  if jwt.issuer and claims.iss ~= jwt.issuer then return invalid("wrong issuer") end
+  if jwt.issuer and claims.iss ~= jwt.issuer and claims.iss ~= (jwt.shortIssuer or jwt.issuer) then return invalid("wrong issuer") end
   if not is_for(claims.aud, jwt.audiences) then return invalid("wrong audience") end
   local unmet = F.unmet_rule(claims, jwt.claims)
   if unmet then return unmet.values and forbidden("") or invalid("a claim is missing") end
@@ -168,7 +170,7 @@ function F.check_jwt(r, jwt)
   local token = token_of(r, jwt)
   if not token then return F.refusal(401, { F.challenge(r, "Bearer") }) end
   local known, why = read(r, token, keys)
-  why = why or why_untimely(known.claims, jwt.leeway)
+  why = why or why_untimely(known, jwt.leeway)
   if why then return invalid(why) end
   local identity, answer = F.judged(r, known, jwt, refusal)
   return answer or F.lacks_room(r, identity) or F.admit(r, identity)

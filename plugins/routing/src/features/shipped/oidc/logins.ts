@@ -15,6 +15,7 @@ const REQUIRED = ['authorization_endpoint', 'token_endpoint'];
 const OPTIONAL = ['userinfo_endpoint', 'revocation_endpoint', 'end_session_endpoint'];
 const TRAITS = [
   'id_token_signing_alg_values_supported',
+  'userinfo_signing_alg_values_supported',
   'token_endpoint_auth_methods_supported',
   'authorization_response_iss_parameter_supported',
 ];

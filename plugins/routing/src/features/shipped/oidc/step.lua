@@ -47,7 +47,7 @@ end
 -- Cookie headers with a right signature. An entry holds only for the keys and the site that it was checked with.
 local signed = F.cache(8 << 20)
 
--- -> { claims, until, others = the cookies for the application }, or nil
+-- -> { claims, until, retry, others = the cookies for the application }, or nil
 local function read(r, oidc, site, keys)
   local sent = sent_cookies(r)
   local known = signed.values[sent]
@@ -57,6 +57,7 @@ local function read(r, oidc, site, keys)
   local session = verified(r.txn, whole, site, keys)
   if not session then return nil end
   known = { keys = keys, site = site, claims = session.claims, ["until"] = session["until"], others = others, bytes = #sent }
+  known.retry = session.retry
   return signed.put(sent, known, 1000 + 5 * #sent)
 end
 
@@ -98,6 +99,8 @@ function F.check_session(r, oidc)
   if not session and not is_fast and not navigates(r) then return F.refusal(401, { NO_STORE, F.challenge(r, "Cookie") }) end
   if not session or os.time() >= session["until"] then return ask(r, oidc, site, "session") end
   local identity, answer = F.judged(r, session, oidc, refusal)
+  -- The issuer has not told all claims, which it may do now.
+  if answer and session.retry and os.time() >= session.retry then return ask(r, oidc, site, "session") end
   -- Cookies that arrive without blanks grow when they are joined, and could take the room of the claims.
   if is_fast and (answer or #session.others > session.bytes or F.lacks_room(r, identity)) then return F.NOT_FAST end
   -- Also before a refusal, since an error service gets the request's headers.
