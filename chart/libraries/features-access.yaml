@@ -1329,7 +1329,7 @@ files:
         local members, former = NAME .. "(?&value)", ""
         for index = 1, MOST_MEMBERS - 1 do
           former = former .. [[(?!\g{]] .. index .. "})"
-          members = members .. "(?:," .. former .. NAME .. "(?&value))?+"
+          members = members .. "(?>," .. former .. NAME .. [[(?&value)|(?=\}))]]
         end
         return [[^\{]] .. members .. [[\}\z(?(DEFINE)(?<value>(?>]] .. any_value(DEEPEST - 1) .. ")))"
       end
@@ -1394,6 +1394,8 @@ files:
       -- The fast tier cannot pause for other requests, so it reads no more bytes of a new credential, and searches no more for claims.
       F.MOST_READ_FAST = 4096
       local MOST_SEARCHED, MOST_NAME_BYTES = 16384, 1024
+      -- Each dot of a path whose names have dots takes a search.
+      local MOST_PARTS = 8
 
       -- Whether the signature, in base64url, is that of the text with this key, which is in base64.
       function F.has_hmac(txn, text, algorithm, key, signature)
@@ -1411,8 +1413,8 @@ files:
         return fetch:req_fhdr_cnt(name) == 1 and fetch:req_fhdr(name) or nil
       end
 
-      -- A claim by its name, or else by a path such as realm_access.roles. The names in a path may have dots, and the longest one counts.
-      local function claim(claims, path)
+      -- A path whose names have dots, such as kubernetes.io.namespace. On each level the longest name counts.
+      local function by_longest_names(claims, path)
         local name = path
         while name and claims[name] == nil do
           name = name:match("^(.*)%.")
@@ -1420,7 +1422,18 @@ files:
         local value = name and F.member(claims, name)
         if name == path then return value end
         if type(value) ~= "table" then return nil end
-        return claim(value, path:sub(#name + 2))
+        return by_longest_names(value, path:sub(#name + 2))
+      end
+
+      -- A claim by its name, or else by a path such as realm_access.roles.
+      local function claim(claims, name)
+        if claims[name] ~= nil or not name:find(".", 1, true) then return F.member(claims, name) end
+        local value, parts = claims, 0
+        for part in name:gmatch("[^.]+") do
+          value, parts = F.member(value, part), parts + 1
+        end
+        if value ~= nil or parts > MOST_PARTS or name:find("..", 1, true) then return value end
+        return by_longest_names(claims, name)
       end
 
       F.claim = claim
@@ -1708,7 +1721,7 @@ files:
 
       function F.check_jwt(r, jwt)
         local keys = jwt.isShared and F.secret(r, "jwt", "sharedSecrets") or key_sets:lookup(jwt.keys)
-        if not keys then return F.closed("the keys for the tokens of this route are missing") end
+        if not keys or keys == "-" then return F.closed("the keys for the tokens of this route are missing") end
         local token = token_of(r, jwt)
         if not token then return F.refusal(401, { F.challenge(r, "Bearer") }) end
         local known, why = read(r, token, keys)
@@ -1742,12 +1755,19 @@ files:
         return value:match("^[Bb][Ee][Aa][Rr][Ee][Rr] +(.*)") or value
       end
 
+      -- The entry of a withdrawn key stays for some time; entries.ts has the formats.
+      local function consumer_of(list, digest)
+        local consumer = consumers:lookup(list .. "|" .. digest)
+        local present = consumer and consumers:lookup(list .. "|" .. digest:sub(1, 1))
+        return present and (present == "*" or present:find(digest:sub(2, 9), 1, true)) and consumer
+      end
+
       function F.check_api_key(r, check)
         if check.query and r.is_fast and #r.query > F.MOST_READ_FAST then return F.NOT_FAST end
         local key, convert = key_of(r, check) or "", r.txn.c
         -- The time of a search for a digest tells nothing about the keys.
         local digest = key ~= "" and convert:hex(convert:digest(key, "sha256"))
-        local consumer = digest and consumers:lookup(check.keys .. "|" .. digest:lower())
+        local consumer = digest and consumer_of(check.keys, digest:lower())
         if not consumer then return F.refusal(401, { F.challenge(r, check.header == "authorization" and "Bearer" or "ApiKey") }) end
         -- For limits. A key without a name is a consumer of its own.
         r.consumer = consumer == "=" and digest or consumer

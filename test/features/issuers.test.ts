@@ -120,7 +120,14 @@ forEachVersion(({ binary, minor }) => {
     await status('secret', three!).toBe(200);
     await status('secret', one!).toBe(401);
     await status('key', { headers: { 'x-api-key': 'two' } }).toBe(200);
-    await status('key', { headers: { 'x-api-key': 'one' } }).toBe(401);
+    // Once a later change has arrived, the former one is complete. Entries that leave a map would still be there.
+    let marks = 0;
+    const settled = async () => {
+      await write('mark', [app(`mark${(marks += 1)}`)]);
+      await status(`mark${marks}`, {}).toBe(200);
+    };
+    await settled();
+    expect((await answer('key', { headers: { 'x-api-key': 'one' } })).status).toBe(401);
 
     // A shared secret is any bytes, and rotates by the same Secret. It counts only without public keys.
     const [old, recent] = [sharedKey('HS256'), sharedKey('HS256')];
@@ -137,7 +144,9 @@ forEachVersion(({ binary, minor }) => {
 
     // The issuer withdraws all keys.
     pages.set('/keys', jwks());
-    await status('url', two!).toBe(503);
+    await expect.poll(() => run.stderr(), { timeout: 60_000 }).toMatch(/url\.test.*tokens are unusable/);
+    await settled();
+    expect((await answer('url', two!)).status).toBe(503);
     expect([run.errors(), reloads() > 0]).toEqual([[], minor !== '3.4']);
   }, 240_000);
 });

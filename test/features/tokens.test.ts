@@ -309,6 +309,10 @@ const rows: Rows = {
       [await as({ kubernetes: { io: { access: { shop: { test: { roles: 'a' } } } } } }), {}],
       [await as({ 'kubernetes.io': { access: { 'shop.test': { roles: ['b'] } } } }), { status: 403 }],
       [await as({ 'kubernetes.io': { access: { 'shop.test': 'a' } } }), { status: 403 }],
+      [
+        await as({ 'kubernetes.io': 1, kubernetes: { io: { access: { shop: { test: { roles: 'a' } } } } } }),
+        {},
+      ],
       [await as({ 'kubernetes.io': null }), { status: 403 }],
     ],
   },
@@ -422,6 +426,23 @@ const rows: Rows = {
         apiKeys[0]!.sha256,
         `sha256=${apiKeys[0]!.sha256}`,
       ].map((key) => [withKey(key), unknown] as const),
+    ],
+  },
+  'api-keys-with-one-start': {
+    features: {
+      apiKey: {
+        keys: [
+          ...apiKeys,
+          ...Array.from({ length: 3000 }, (_, at) => ({
+            sha256: apiKeys[0]!.sha256[0] + String(at).padEnd(63, 'f'),
+          })),
+        ],
+      },
+    },
+    asks: [
+      [withKey(annKey), {}],
+      [withKey(otherKey), {}],
+      [withKey('other'), unknown],
     ],
   },
   'api-key-of-other-tenant': {

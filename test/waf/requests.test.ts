@@ -183,10 +183,11 @@ forEachVersion((haproxy) => {
       [name, 'GET /a-second-session', 403, { cookie: `${login().cookie}; haptic-login-0a1b.0=${XSS}` }],
       [name, CALLBACK, 200, login()],
       [name, CALLBACK, 403, {}],
+      [name, `GET /callback?code=1%27%20UNION%20SELECT%20a%20FROM%20b--%20%0A${RANDOM}`, 403, login()],
       [name, CALLBACK.replace('callback', 'other'), 403, login()],
-      ...[`state=${SQL}`, `code=${SQL}`, `q=${SQL}`, 'scope=/etc/passwd', `iss=${XSS}`].map(
-        (more): [string, string, number, object] => [name, `${CALLBACK}&${more}`, 403, login()],
-      ),
+      ...[`state=${SQL}`, `code=${SQL}`, `q=${SQL}`, 'scope=/etc/passwd', `iss=${XSS}`]
+        .flatMap((more) => [more, `${more}%0A${RANDOM.replaceAll('-', '')}`, more.replace('=', '=email%0A')])
+        .map((more): [string, string, number, object] => [name, `${CALLBACK}&${more}`, 403, login()]),
     ]),
     ['dav', 'PROPFIND /', 200],
     ['dav', 'GET /', 403],

@@ -6,27 +6,30 @@ import { coreRuleSet } from './index.ts';
 export const ROUTE_RULES = join(import.meta.dirname, '../../chart/files/waf-route-rules.conf');
 
 const LOGIN_COOKIES = String.raw`/^(__host-)?haptic-login-[0-9a-f]+[.][\w-]+$/`;
-const GOOGLE_SCOPES = String.raw`^(?:(?:\w+|https://www[.]googleapis[.]com/auth/[\w.]+)(?: |$))+$`;
+const GOOGLE_SCOPES = String.raw`\A(?:(?:\w+|https://www[.]googleapis[.]com/auth/[\w.]+)(?: |\z))+\z`;
 const unless = (id: number, variables: string, test: string): string =>
   `SecRule ${variables} "${test}" "id:${id},phase:1,pass,nolog,skipAfter:END-LOGINS"`;
 const without = (id: number, ...targets: string[]): string =>
   `SecAction "id:${id},phase:1,pass,nolog,${targets.map((one) => `ctl:ruleRemoveTarget${one}`).join()}"`;
 
-/** Any client can send these names, and on any route. So a value is left out only if its form is harmless. */
+/**
+ * Any client can send these names, and on any route. So a value is left out only if its form is harmless.
+ * For the engine, `^` and `$` also hold at the line ends within a value.
+ */
 const LOGINS = [
   '# The random texts of a login may look like comments of SQL, and the scopes of Google like the file .profile.',
   unless(8000010, `&REQUEST_COOKIES:${LOGIN_COOKIES}`, '@eq 0'),
-  unless(8000011, `REQUEST_COOKIES:${LOGIN_COOKIES}`, String.raw`!@rx ^[\w.-]*$`),
+  unless(8000011, `REQUEST_COOKIES:${LOGIN_COOKIES}`, String.raw`!@rx \A[\w.-]*\z`),
   without(
     8000012,
     ...['REQUEST_COOKIES', 'REQUEST_COOKIES_NAMES'].map((part) => `ByTag=OWASP_CRS;${part}:${LOGIN_COOKIES}`),
   ),
-  unless(8000013, 'REQUEST_LINE', '!@rx ^GET [^?]*/callback[?]'),
+  unless(8000013, 'REQUEST_LINE', String.raw`!@rx \AGET [^?]*/callback[?]`),
   // ARGS would also leave out the fields of a body.
   unless(8000014, '&REQUEST_HEADERS:Content-Type', '!@eq 0'),
-  unless(8000015, 'ARGS_GET:state|ARGS_GET:code', String.raw`!@rx ^[\w./-]{20,}$`),
+  unless(8000015, 'ARGS_GET:state|ARGS_GET:code', String.raw`!@rx \A[\w./-]+\z`),
   without(8000016, 'ByTag=attack-sqli;ARGS:state', 'ByTag=attack-sqli;ARGS:code'),
-  unless(8000017, 'ARGS_GET:iss', String.raw`!@rx ^https://[\w.:/-]+$`),
+  unless(8000017, 'ARGS_GET:iss', String.raw`!@rx \Ahttps://[\w.:/-]+\z`),
   without(8000018, 'ById=931130;ARGS:iss'),
   unless(8000019, 'ARGS_GET:scope', `!@rx ${GOOGLE_SCOPES}`),
   without(8000020, 'ById=930120;ARGS:scope', 'ById=931130;ARGS:scope'),

@@ -112,12 +112,28 @@ test.each([401, 429, 503])(
 );
 
 test.each([
-  ['invalid_grant', 403],
-  ['invalid_client', 502],
-  ['unauthorized_client', 502],
-])('the error %s of the token endpoint gives %i', async (error, status) => {
-  const { answer } = await signIn({ tokens: [400, { error }] });
+  ['invalid_grant', 400, 403],
+  ['access_denied', 403, 403],
+  ['access_denied', 401, 502],
+  ['invalid_client', 401, 502],
+  ['unauthorized_client', 400, 502],
+])('the error %s and the status %i of the token endpoint give %i', async (error, sentStatus, status) => {
+  const { answer } = await signIn({ tokens: [sentStatus, { error }] });
   expect(answer).toEqual({ status, text: `the issuer has refused: ${error}` });
+});
+
+test('a session that asks again for its claims does not get the answer of the last refresh', async () => {
+  let refreshes = 0;
+  const question = await dueAt((...both) => {
+    if (both[0].url === '/token') refreshes += 1;
+    renewing(...both);
+  });
+  const [flow, cookies] = [new Flow(memoryLog()), new Cookies(question)];
+  for (const retry of [1, 1, 2]) {
+    const lines = cookies.setSession({ ...cookies.session()!, retry }, 60)!;
+    await flow.answer('session', { ...question, cookie: sent({ status: 307, cookies: lines }) });
+  }
+  expect(refreshes).toBe(2);
 });
 
 test('an old callback leads a user with a valid session to the application', async () => {

@@ -81,7 +81,7 @@ export class Flow {
     const { login, site, base, uri } = question;
     const session = cookies.session();
     if (!session?.refreshToken || nowInSeconds() >= session.since + login.lifetime) return undefined;
-    const key = `${login.name} ${site} ${session.until} ${session.refreshToken}`;
+    const key = `${login.name} ${site} ${session.until} ${session.retry} ${session.refreshToken}`;
     let renewal = this.#refreshes.get(key);
     if (renewal === undefined) {
       renewal = this.#limited(question, () => issuer.refresh(session));

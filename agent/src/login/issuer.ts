@@ -168,11 +168,11 @@ export function refusalOf(error: unknown): string | undefined {
   return isRefusal ? error.error.replaceAll(/\W/g, '').slice(0, 64) : undefined;
 }
 
-/** Whether the issuer has refused the user or the code. Its other errors, such as `invalid_client`, are for the owner of the route to mend. */
-export const refusesUser = (error: unknown): boolean =>
-  error instanceof client.AuthorizationResponseError ||
-  refusalOf(error) === 'invalid_grant' ||
-  refusalOf(error) === 'access_denied';
+/** Whether the issuer has refused the sign-in or its code. Other errors of the token endpoint, such as `invalid_client`, concern the route's client. */
+export function refusesUser(error: unknown): boolean {
+  if (!(error instanceof client.ResponseBodyError)) return error instanceof client.AuthorizationResponseError;
+  return error.status !== 401 && ['invalid_grant', 'access_denied'].includes(error.error);
+}
 
 /** For the log. The errors of the library also hold tokens. */
 export function reasonOf(error: unknown): string {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { standInIssuer } from '../../../examples/quickstart/issuer.ts';
@@ -14,6 +15,26 @@ import { browserHeaders, type Proxy, type Setup, type Shape } from './shapes.ts'
 
 /** More tokens than all threads of HAProxy remember. */
 const TOKENS = 8000;
+
+/** The further claims of an access token of Keycloak. */
+const ofKeycloak = () => ({
+  iat: 1_800_000_000,
+  auth_time: 1_800_000_000,
+  jti: randomUUID(),
+  typ: 'Bearer',
+  azp: 'web',
+  sid: randomUUID(),
+  acr: '1',
+  'allowed-origins': ['https://shop.test'],
+  realm_access: { roles: ['offline_access', 'uma_authorization', 'default-roles-shop'] },
+  resource_access: { account: { roles: ['manage-account', 'manage-account-links', 'view-profile'] } },
+  email_verified: true,
+  name: 'Ada Lovelace',
+  preferred_username: 'ada',
+  given_name: 'Ada',
+  family_name: 'Lovelace',
+  email: 'ada@shop.test',
+});
 
 export interface Comparison {
   readonly name: string;
@@ -86,13 +107,18 @@ export async function guardComparisons(setup: Setup): Promise<readonly Compariso
     scope: 'read write',
     groups: ['a', 'b'],
   });
-  const tokens = await Promise.all(Array.from({ length: TOKENS }, (_, index) => signed(key, claims(index))));
-  const script = join(files, 'tokens.lua');
-  await writeFile(
-    script,
-    `local tokens, at = { "${tokens.join('", "')}" }, 0
+  /** A script for wrk that sends another token each time. */
+  async function tokenScript(name: string, more: () => object): Promise<string> {
+    const tokens = await Promise.all(
+      Array.from({ length: TOKENS }, (_, index) => signed(key, { ...claims(index), ...more() })),
+    );
+    await writeFile(
+      join(files, name),
+      `local tokens, at = { "${tokens.join('", "')}" }, 0
 function request() at = at % #tokens + 1; wrk.headers.Authorization = "Bearer " .. tokens[at]; return wrk.format() end`,
-  );
+    );
+    return join(files, name);
+  }
 
   const shape = (host: string, more: Partial<Shape> = {}): Shape => ({
     host: `${host}.test`,
@@ -100,8 +126,9 @@ function request() at = at % #tokens + 1; wrk.headers.Authorization = "Bearer " 
     listener: 'http',
     ...more,
   });
-  const known = shape('token', { headers: { Authorization: `Bearer ${tokens[0]}` } });
-  const fresh = { ...known, script };
+  const known = shape('token', { headers: { Authorization: `Bearer ${await signed(key, claims(0))}` } });
+  const fresh = { ...known, script: await tokenScript('short.lua', () => ({})) };
+  const long = { ...known, script: await tokenScript('long.lua', ofKeycloak) };
 
   async function comparisons(suffix: string, settings: object): Promise<readonly Comparison[]> {
     const config = await tempDir();
@@ -125,6 +152,7 @@ function request() at = at % #tokens + 1; wrk.headers.Authorization = "Bearer " 
     return [
       { name: `a known token${suffix}`, measured: [haptic, known], base: [bare, known] },
       { name: `a new token each time${suffix}`, measured: [haptic, fresh], base: [bare, fresh] },
+      { name: `a new token of Keycloak${suffix}`, measured: [haptic, long], base: [bare, long] },
       { name: `a session${suffix}`, measured: [haptic, session], base: plain },
       { name: `an API key${suffix}`, measured: [haptic, apiKey], base: plain },
     ];

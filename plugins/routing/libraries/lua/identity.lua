@@ -12,6 +12,8 @@ F.NOT_FAST = F.refusal(503)
 -- The fast tier cannot pause for other requests, so it reads no more bytes of a new credential, and searches no more for claims.
 F.MOST_READ_FAST = 4096
 local MOST_SEARCHED, MOST_NAME_BYTES = 16384, 1024
+-- Each dot of a path whose names have dots takes a search.
+local MOST_PARTS = 8
 
 -- Whether the signature, in base64url, is that of the text with this key, which is in base64.
 function F.has_hmac(txn, text, algorithm, key, signature)
@@ -29,8 +31,8 @@ function F.only_header(r, name)
   return fetch:req_fhdr_cnt(name) == 1 and fetch:req_fhdr(name) or nil
 end
 
--- A claim by its name, or else by a path such as realm_access.roles. The names in a path may have dots, and the longest one counts.
-local function claim(claims, path)
+-- A path whose names have dots, such as kubernetes.io.namespace. On each level the longest name counts.
+local function by_longest_names(claims, path)
   local name = path
   while name and claims[name] == nil do
     name = name:match("^(.*)%.")
@@ -38,7 +40,18 @@ local function claim(claims, path)
   local value = name and F.member(claims, name)
   if name == path then return value end
   if type(value) ~= "table" then return nil end
-  return claim(value, path:sub(#name + 2))
+  return by_longest_names(value, path:sub(#name + 2))
+end
+
+-- A claim by its name, or else by a path such as realm_access.roles.
+local function claim(claims, name)
+  if claims[name] ~= nil or not name:find(".", 1, true) then return F.member(claims, name) end
+  local value, parts = claims, 0
+  for part in name:gmatch("[^.]+") do
+    value, parts = F.member(value, part), parts + 1
+  end
+  if value ~= nil or parts > MOST_PARTS or name:find("..", 1, true) then return value end
+  return by_longest_names(claims, name)
 end
 
 F.claim = claim

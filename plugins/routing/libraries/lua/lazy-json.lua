@@ -27,7 +27,7 @@ local function outermost_object()
   local members, former = NAME .. "(?&value)", ""
   for index = 1, MOST_MEMBERS - 1 do
     former = former .. [[(?!\g{]] .. index .. "})"
-    members = members .. "(?:," .. former .. NAME .. "(?&value))?+"
+    members = members .. "(?>," .. former .. NAME .. [[(?&value)|(?=\}))]]
   end
   return [[^\{]] .. members .. [[\}\z(?(DEFINE)(?<value>(?>]] .. any_value(DEEPEST - 1) .. ")))"
 end

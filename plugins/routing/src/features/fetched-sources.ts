@@ -32,7 +32,10 @@ export function usesOf<Value>(
   return uses;
 }
 
-type Reader<Value, Result> = (value: Value, fetch: Fetch) => Result | Problem;
+/** A problem may have a result that stands in for the usual one. */
+export type Failure<Result> = Problem & { readonly instead?: NoInfer<Result> };
+
+type Reader<Value, Result> = (value: Value, fetch: Fetch) => Result | Problem | Failure<Result>;
 
 const namespaceOf = ({ route }: Use<unknown>): string => route.route.origin.object.namespace;
 
@@ -85,11 +88,13 @@ export class FetchedSources<Value, Result extends object> {
     this.#readers = readers;
     const [results, problems] = [[] as Result[], [] as (Problem & { readonly id: string })[]];
     for (const [id, value] of new Map(wanted.map((use) => [use.id, use.value]))) {
-      const result = readers.get(id)?.(value, fetch) ?? {
+      const result: Result | Failure<Result> = readers.get(id)?.(value, fetch) ?? {
         problem: `its namespace has more than ${MOST_OF_NAMESPACE} ${this.#noun}`,
       };
-      if ('problem' in result) problems.push({ id, problem: result.problem });
-      else results.push(result);
+      if ('problem' in result) {
+        problems.push({ id, problem: result.problem });
+        if (result.instead) results.push(result.instead);
+      } else results.push(result);
     }
     this.#problems.set((this.#known = orEqual(problems, this.#known)));
     return results;

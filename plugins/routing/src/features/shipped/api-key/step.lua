@@ -20,12 +20,19 @@ local function key_of(r, check)
   return value:match("^[Bb][Ee][Aa][Rr][Ee][Rr] +(.*)") or value
 end
 
+-- The entry of a withdrawn key stays for some time; entries.ts has the formats.
+local function consumer_of(list, digest)
+  local consumer = consumers:lookup(list .. "|" .. digest)
+  local present = consumer and consumers:lookup(list .. "|" .. digest:sub(1, 1))
+  return present and (present == "*" or present:find(digest:sub(2, 9), 1, true)) and consumer
+end
+
 function F.check_api_key(r, check)
   if check.query and r.is_fast and #r.query > F.MOST_READ_FAST then return F.NOT_FAST end
   local key, convert = key_of(r, check) or "", r.txn.c
   -- The time of a search for a digest tells nothing about the keys.
   local digest = key ~= "" and convert:hex(convert:digest(key, "sha256"))
-  local consumer = digest and consumers:lookup(check.keys .. "|" .. digest:lower())
+  local consumer = digest and consumer_of(check.keys, digest:lower())
   if not consumer then return F.refusal(401, { F.challenge(r, check.header == "authorization" and "Bearer" or "ApiKey") }) end
   -- For limits. A key without a name is a consumer of its own.
   r.consumer = consumer == "=" and digest or consumer

@@ -5,7 +5,7 @@ import type { PreparedRoute } from '../../../match/prepared-route.ts';
 import { digest } from '../../../model/digest.ts';
 import type { MapEntry } from '../../../model/map-entry.ts';
 import { discoveryUrl, endpointOf, type Fetch, type Problem } from '../../discovery.ts';
-import { FetchedSources, usesOf } from '../../fetched-sources.ts';
+import { FetchedSources, usesOf, type Failure } from '../../fetched-sources.ts';
 import type { Jwt } from '../../model.ts';
 import { keySetId } from './index.ts';
 import { readKeys } from './keys.ts';
@@ -53,7 +53,7 @@ export class KeySets {
     this.#fromUrls.set(this.fetched.read(fetch));
   }
 
-  #reader(): (jwt: Jwt, fetch: Fetch) => KeySet | Problem {
+  #reader(): (jwt: Jwt, fetch: Fetch) => KeySet | Failure<KeySet> {
     const [parse, locate] = [lastResult(keySet), lastResult(endpointOf)];
     const discover = (issuer: string, fetch: Fetch): string | Problem => {
       const document = fetch(discoveryUrl(issuer), 'issuer');
@@ -67,9 +67,13 @@ export class KeySets {
   }
 }
 
-function keySet(id: string, text: string, asCertificates: boolean): KeySet | Problem {
+function keySet(id: string, text: string, asCertificates: boolean): KeySet | Failure<KeySet> {
   const read = readKeys(text);
-  if ('problem' in read) return { problem: `the keys for its tokens are unusable: ${read.problem}` };
+  if ('problem' in read) {
+    // A map takes a new value at once, but loses an entry only when running requests have had time to end.
+    const instead = { entry: Object.freeze({ key: id, value: '-', objects: NONE }), files: NONE };
+    return { problem: `the keys for its tokens are unusable: ${read.problem}`, instead };
+  }
   const files = read.keys.map(({ key }): MapEntry => {
     const pem = asCertificates
       ? unsignedCertificate(key)

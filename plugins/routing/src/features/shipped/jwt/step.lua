@@ -166,7 +166,7 @@ end
 
 function F.check_jwt(r, jwt)
   local keys = jwt.isShared and F.secret(r, "jwt", "sharedSecrets") or key_sets:lookup(jwt.keys)
-  if not keys then return F.closed("the keys for the tokens of this route are missing") end
+  if not keys or keys == "-" then return F.closed("the keys for the tokens of this route are missing") end
   local token = token_of(r, jwt)
   if not token then return F.refusal(401, { F.challenge(r, "Bearer") }) end
   local known, why = read(r, token, keys)
