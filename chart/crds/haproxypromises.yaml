@@ -115,6 +115,13 @@ spec:
                   items:
                     type: integer
                     minimum: 0
+                lost:
+                  type: array
+                  description: The positions of the requests that have held, and do not hold now.
+                  maxItems: 256
+                  items:
+                    type: integer
+                    minimum: 0
                 conditions:
                   type: array
                   description: "`Holds` is true if all requests get their expected answer."

@@ -119,6 +119,8 @@ plugins:
     cluster:
       - { apiGroups: [haproxy-haptic.org], resources: [haproxypromises], verbs: [get] }
       - { apiGroups: [haproxy-haptic.org], resources: [haproxypromises/status], verbs: [patch] }
+      # No deletion is denied in a namespace that is being deleted.
+      - { apiGroups: [''], resources: [namespaces], verbs: [get] }
   # Only with @haptic/certificates and `issuer: self`.
   certificates:
     namespace:

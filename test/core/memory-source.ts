@@ -26,6 +26,7 @@ export interface MemorySource {
   }[];
   /** Runs before a watch is filled. Without it the watch is filled at once. */
   filled?: (signal: AbortSignal) => Promise<void>;
+  refusals?: readonly string[];
   changed(): void;
   /** Adds an object to the newest store. */
   put(watch: string, object: KubeObject): void;
@@ -74,6 +75,9 @@ export function sourcePlugin(source: MemorySource): EnabledPlugin<Hooks> {
         collector.provide([config]);
       });
       provide(RESOURCE_SOURCE, {
+        get refusals() {
+          return source.refusals ?? [];
+        },
         async watch(watches, sink, signal) {
           source.watching.push({ sink, signal, watches: Object.keys(watches) });
           for (const watch of Object.keys(watches)) {

@@ -53,7 +53,6 @@ beforeAll(async () => {
     config: { promises: { override: ['free/*'] } },
     objects: [
       ...['shop', 'blog', 'past', 'free'].map((namespace) => service('web', { namespace })),
-      kubeObject('v1', 'Namespace', 'past', {}, { metadata: { deletionTimestamp: '2030-01-01T00:00:00Z' } }),
       gatewayClass,
       home,
       admin,
@@ -81,6 +80,10 @@ function deletions(review?: DeletionReview['review'], meanwhile = (): void => {}
   return new Deletions({
     controller,
     log,
+    async namespace(name) {
+      if (name !== 'past') throw new Error('forbidden');
+      return kubeObject('v1', 'Namespace', name, {}, { metadata: { deletionTimestamp: '2030-01-01T00:00:00Z' } });
+    },
     deadlineMs: 240_000,
     clock: { sleep: async () => meanwhile() },
     review: () => ({ ...shipped, ...(review && { review }) }),

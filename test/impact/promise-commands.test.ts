@@ -44,6 +44,25 @@ forEachVersion(({ binary }) => {
     });
   });
 
+  test('haptic diff of two folders names the promises that objects or a config would break', async () => {
+    const folder = async (file: string, text: string): Promise<string> => {
+      const dir = await tempDir();
+      await writeFile(join(dir, file), text);
+      return dir;
+    };
+    const promised = promise('default/cart', { 'http://web.test/cart': { service: 'web' } });
+    const site = (path: string) =>
+      folder('app.yaml', asYaml([service('web'), ingress('web', { paths: { [path]: 'web' } }), promised]));
+    const old = await site('/cart');
+    const diff = async (next: string, ...flags: string[]) =>
+      (await command('diff', old, next, `--haproxy=${binary}`, ...flags)).out;
+    expect(await diff(await site('/basket'))).toMatch(/PromiseBroken.*default\/cart.*no route/s);
+    expect(await diff(await site('/'))).not.toContain('Promise');
+    const templateSnippets = { 'frontend-before-own': { template: 'http-request deny if { path /cart }\n' } };
+    const config = await folder('config.yaml', JSON.stringify({ templateSnippets }));
+    expect(await diff(old, `--new-config=${config}`)).toMatch(/PromiseBroken.*found status 403/s);
+  });
+
   test('a running controller suggests the methods that clients use, and tells diff and doctor of broken promises', async () => {
     const resources = await tempDir();
     await writeFile(

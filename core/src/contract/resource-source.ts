@@ -29,5 +29,7 @@ export interface ResourceSource {
    * configuration serves while the new one waits for its objects.
    */
   watch(watches: Readonly<Record<string, WatchContent>>, sink: StoreSink, signal: AbortSignal): Promise<void>;
+  /** Why watches wait for now, as for a missing right. The source goes on trying. */
+  readonly refusals?: readonly string[];
 }
 export const RESOURCE_SOURCE: ServiceKey<ResourceSource> = serviceKey('resource-source');

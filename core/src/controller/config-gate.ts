@@ -23,15 +23,15 @@ import type { FetchedContents } from './contents.ts';
 import { ConfigRefusal, ReviewRefusal } from './errors.ts';
 import type { LoopOptions } from './state.ts';
 import type { Watching } from '../store/index.ts';
+import type { SourcedConfig } from './withheld-config.ts';
 
 /** A newly loaded configuration that is not validated yet, with the store of its watched objects. */
-export interface LoadedConfig {
-  readonly merged: MergedConfig;
+export interface LoadedConfig extends SourcedConfig {
   readonly watching: Watching;
   /** The version of the Kubernetes object that holds the configuration, if there is one. */
   readonly version?: ConfigVersion | undefined;
-  /** It served before this start, and stands in for a newer one that a review had refused. */
-  readonly isResumed?: boolean;
+  /** Set if it served before this start: the newer one that a review had refused. */
+  readonly standsInFor?: LoadedConfig | undefined;
 }
 
 /** A new configuration, compiled for the resource kinds that the API server serves. */

@@ -20,9 +20,11 @@ import {
 import { ConfigReports, type Stage } from './config-reports.ts';
 import { dependsOnObjects, trialOf, type Trial } from './config-trial.ts';
 import { ConfigRefusal, ReviewRefusal } from './errors.ts';
+import { awaitFormerObjects, formerOf, outrunFormer, RESUME_PAUSES } from './resume.ts';
 import type { Rollout } from './rollout.ts';
 import { RECHECK_MS, type LoopContext } from './state.ts';
 import { Watching } from '../store/index.ts';
+import type { SourcedConfig } from './withheld-config.ts';
 import type { RequeueAfter } from './work-queue.ts';
 
 /**
@@ -30,9 +32,6 @@ import type { RequeueAfter } from './work-queue.ts';
  * held back until it is validated, or a busy cluster could delay it for ever.
  */
 const BACKGROUND_REPEATS = 3;
-
-/** How often a start validates the former configuration again when it gets no verdict. */
-const RESUME_RETRIES = 2;
 
 /** Interval at which object changes trigger re-validation of a refused configuration, while the previous one serves. */
 const RETRY_MS = 5_000;
@@ -49,8 +48,8 @@ export class Configurations {
   serving: Prepared | undefined;
   /** The validation of the new configuration, if there is one. */
   #trial: Trial | undefined;
-  /** The object store of the next configuration, while its watches sync. */
-  #filling: Watching | undefined;
+  /** The object stores of the next configurations, while their watches sync. */
+  #filling: readonly Watching[] = [];
 
   constructor(context: LoopContext, rollout: Rollout) {
     this.#context = context;
@@ -74,21 +73,20 @@ export class Configurations {
 
   /** Loads the newest configuration and fills its store. */
   load(): RequeueAfter {
-    const { pipeline, validator, withheld, jobs, state } = this.#context;
+    const { pipeline, validator, jobs, state } = this.#context;
     let version: ConfigVersion | undefined;
     jobs.cancel('load');
     jobs.start('load', {
       signal: state.stopping,
       run: async (signal) => {
         const set = await pipeline.load({ signal, caller: 'load-gate' }, (reported) => (version = reported));
-        const merged = pipeline.merge(set);
-        const former = this.serving === undefined ? await withheld.formerOf(merged, signal) : undefined;
-        return { merged, former, validatorVersion: await validator.version() };
+        const loaded = { merged: pipeline.merge(set), sources: set.sources };
+        const former = this.serving === undefined ? await formerOf(this.#context, loaded, signal) : undefined;
+        return { loaded, former, validatorVersion: await validator.version() };
       },
-      done: ({ merged, former, validatorVersion }) => {
+      done: ({ loaded, former, validatorVersion }) => {
         state.validatorVersion = validatorVersion;
-        if (former === undefined) return this.#fill({ merged, version });
-        return { ...this.#fill({ merged: former, isResumed: true }), load: withheld.leftMs };
+        return this.#fill({ ...loaded, version }, former);
       },
       failed: (error) => this.#loadFailed(error, version),
     });
@@ -102,6 +100,7 @@ export class Configurations {
     const { state, config } = trial;
     if (state.kind === 'passed') return this.#passed(trial, state.result, state.job, state.since);
     if (this.#context.jobs.isRunning('config')) return this.#retryCandidate(config);
+    if (config.standsInFor !== undefined) this.#limitResuming(config.standsInFor);
     const since = (trial.since ??= this.#context.clock.now());
     if (state.kind === 'tested' && state.prepared.unserved === unservedOf(config))
       this.#validateLive(trial, state.prepared, since);
@@ -153,18 +152,22 @@ export class Configurations {
     return { ...input, view: quarantine.effective(input) };
   }
 
-  #fill(loaded: Omit<LoadedConfig, 'watching'>): RequeueAfter {
-    const { merged, version, isResumed } = loaded;
+  #fill(loaded: Omit<LoadedConfig, 'watching'>, former: SourcedConfig | undefined): RequeueAfter {
     const { jobs, clock, state } = this.#context;
-    const watching = this.#watch(merged.watchedResources);
+    const newest = { ...loaded, watching: this.#watch(loaded.merged) };
+    const next = former ? { ...former, watching: this.#watch(former.merged), standsInFor: newest } : newest;
+    this.#filling = [newest.watching, next.watching];
+    this.#stopUnused(this.serving);
+    const filled = (signal: AbortSignal) =>
+      former ? awaitFormerObjects(this.#context, next.watching, newest.watching, signal) : next.watching.synced();
     jobs.start('load', {
       signal: state.stopping,
-      run: (signal) => withDeadline(() => watching.synced(), { ms: Infinity, signal, clock }),
-      done: () => this.#loaded({ ...loaded, watching }),
+      run: (signal) => withDeadline(filled, { ms: Infinity, signal, clock }),
+      done: () => this.#loaded(next),
       failed: (error) =>
-        isResumed && error instanceof Refused
-          ? this.#giveUpResuming(error)
-          : this.#loadFailed(error, version),
+        former && error instanceof Refused
+          ? this.#giveUpResuming(error, newest)
+          : this.#loadFailed(error, loaded.version),
     });
     return {};
   }
@@ -186,6 +189,7 @@ export class Configurations {
     const { prepared, evaluation, input, draft } = result;
     // A result that waits in the queue is not cancelled with its trial.
     if (trial !== this.#trial) return {};
+    jobs.cancel('outrun');
     if (state.isRestoring) {
       trial.state = { kind: 'passed', result, job, since };
       return { config: 0 };
@@ -202,8 +206,10 @@ export class Configurations {
     state.problem = undefined;
     this.#failures.config = 0;
     this.#trial = undefined;
-    this.#stopUnused({ ...prepared, isResumed: false });
-    withheld.accepted(prepared.merged);
+    const { standsInFor } = prepared;
+    if (standsInFor !== undefined) this.#filling = [...this.#filling, standsInFor.watching];
+    else if (prepared.merged.digest !== this.serving?.merged.digest) withheld.forget();
+    this.#stopUnused({ ...prepared, standsInFor: undefined });
     quarantine.keep(draft);
     const contents = state.contents.adopt(evaluation, input.contents);
     this.#reports.accepted(prepared);
@@ -214,14 +220,25 @@ export class Configurations {
       contents: 0,
       recheck: RECHECK_MS,
       ...(isBehind && { reconcile: 0 }),
-      ...(prepared.isResumed && { load: 0 }),
+      ...(standsInFor && { load: 0 }),
     };
   }
 
-  #giveUpResuming(error: Error): RequeueAfter {
+  #limitResuming(newer: LoadedConfig): void {
+    const { jobs, state } = this.#context;
+    if (jobs.isRunning('outrun')) return;
+    jobs.start('outrun', {
+      signal: state.stopping,
+      run: (signal) => outrunFormer(this.#context, newer, signal),
+      done: () => this.#giveUpResuming(this.problem ?? new Error('it is not validated in time'), newer),
+      failed: (error) => this.#giveUpResuming(error, newer),
+    });
+  }
+
+  #giveUpResuming(error: Error, newer: LoadedConfig): RequeueAfter {
     this.#failures.config = 0;
     this.#context.withheld.giveUp(error);
-    this.#replaceCandidate(undefined);
+    this.#replaceCandidate(undefined, [newer.watching]);
     return { load: 0 };
   }
 
@@ -236,14 +253,13 @@ export class Configurations {
   /** Schedules a retry if one may help. The serving configuration stays. */
   #validationFailed(trial: Trial, error: Error): RequeueAfter {
     if (trial !== this.#trial) return {};
-    if (trial.config.isResumed && (error instanceof Refused || this.#failures.config >= RESUME_RETRIES))
-      return this.#giveUpResuming(error);
-    if (error instanceof ReviewRefusal)
-      this.#context.withheld.refused(trial.config.merged, this.serving!.merged);
+    const { standsInFor } = trial.config;
+    if (standsInFor && error instanceof Refused) return this.#giveUpResuming(error, standsInFor);
+    if (error instanceof ReviewRefusal) this.#context.withheld.refused(trial.config, this.serving!);
     trial.stale = 0;
     trial.since = undefined;
     this.#report('config', error, trial.config.version);
-    if (!(error instanceof Refused)) return { config: backoff(++this.#failures.config) };
+    if (!(error instanceof Refused)) return { config: backoff(++this.#failures.config, standsInFor && RESUME_PAUSES) };
     // Retry with back-off if a validator refused the configuration, since it may answer differently later. Otherwise await a change.
     const isVerdict = error instanceof ConfigRefusal && error.reason !== 'ConfigInvalid';
     return isVerdict ? { config: backoff(++trial.refusals, REFUSED_PAUSES) } : {};
@@ -256,7 +272,7 @@ export class Configurations {
   }
 
   /** Returns an object store for these watches, reusing an existing one if it has the same watches. */
-  #watch(watches: MergedConfig['watchedResources']): Watching {
+  #watch({ watchedResources: watches }: MergedConfig): Watching {
     const { source, log, queue } = this.#context;
     let watching = [...this.#watchings].find((known) => known.serves(watches));
     if (watching === undefined) {
@@ -265,14 +281,13 @@ export class Configurations {
       this.#watchings.add(added);
       watching = added;
     }
-    this.#filling = watching;
-    this.#stopUnused(this.serving);
     return watching;
   }
 
   #stopUnused(serving: Prepared | undefined): void {
     this.serving = serving;
-    const used = [serving?.watching, this.#trial?.config.watching, this.#filling];
+    const tried = this.#trial?.config;
+    const used = [serving?.watching, tried?.watching, tried?.standsInFor?.watching, ...this.#filling];
     for (const watching of this.#watchings) {
       if (used.includes(watching)) continue;
       watching.stop();
@@ -302,13 +317,14 @@ export class Configurations {
   }
 
   /** Ends all work on the previous candidate. `next` takes its place, unless it serves already, for the same resource kinds. */
-  #replaceCandidate(next: LoadedConfig | undefined): void {
+  #replaceCandidate(next: LoadedConfig | undefined, filling: readonly Watching[] = []): void {
     const serving = this.serving;
     const isServing =
       next && next.merged.digest === serving?.merged.digest && unservedOf(next) === serving.unserved;
     this.#context.jobs.cancel('config');
+    this.#context.jobs.cancel('outrun');
     this.#context.state.contents.setRequests('candidate', {});
-    this.#filling = undefined;
+    this.#filling = filling;
     this.#trial = next === undefined || isServing ? undefined : trialOf(next);
     this.#stopUnused(serving);
   }

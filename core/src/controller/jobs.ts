@@ -1,7 +1,7 @@
 import { asError } from '../tools/as-error.ts';
 import type { Handler, Key, RequeueAfter, WorkQueue } from './work-queue.ts';
 
-export type JobName = Key | 'render' | 'roll back' | 'previous leader';
+export type JobName = Key | 'render' | 'roll back' | 'previous leader' | 'outrun';
 
 export interface JobOptions<T> {
   readonly signal: AbortSignal;

@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { definePlugin, STATE_STORE, z } from '../contract/index.ts';
 import { controllerHarness, ingress, rigSpec, type Harness } from '../../../test/core/controller-harness.ts';
 import { composeController } from '../../../cli/src/exports/create-controller.ts';
-import { RESUME_WITH_OTHER_WATCHES_MS } from './withheld-config.ts';
+import type { ControllerOptions } from './controller.ts';
+import { GRACE_MS, HEAD_START_MS } from './resume.ts';
 
 const NAME = 'withheld-config';
 
@@ -11,9 +12,11 @@ interface Start {
   /** Whether the review refuses the template "new". */
   readonly refuses?: boolean;
   readonly judge?: Harness['judge'];
+  readonly prepare?: (harness: Harness) => void;
+  readonly plugins?: ControllerOptions['plugins'];
 }
 
-function start(state: Map<string, string>, template: string, { refuses = true, judge }: Start = {}) {
+function start(state: Map<string, string>, template: string, { refuses = true, judge, prepare, plugins = [] }: Start = {}) {
   const plugin = definePlugin({
     name: 'review',
     apiVersion: 1,
@@ -34,8 +37,9 @@ function start(state: Map<string, string>, template: string, { refuses = true, j
       harness.source.objects['ingresses'] = [ingress('one')];
       harness.source.spec = rigSpec(template);
       harness.judge = judge;
+      prepare?.(harness);
     },
-    (options, engine) => composeController({ ...options, plugins: [...options.plugins, { plugin }] }, engine),
+    (options, engine) => composeController({ ...options, plugins: [...options.plugins, { plugin }, ...plugins] }, engine),
   );
 }
 
@@ -107,30 +111,124 @@ test('the new config starts if validators refuse the former one by now', async (
   expect(await story(harness)).toEqual(['accepted new']);
 });
 
-test('the new config starts after three seconds if the former one gets no verdict', async () => {
-  await using harness = await start(await afterRefusal(), 'new', {
-    async judge({ config }) {
-      if (config.haproxyConfig.template === 'old') throw new Error('the validator is away');
+
+/** A validator that gives each template this treatment. */
+const judging =
+  (of: Readonly<Record<string, (signal: AbortSignal) => Promise<unknown>>>): Harness['judge'] =>
+  async ({ config }, _findings, signal) =>
+    void (await of[config.haproxyConfig.template]?.(signal));
+const away = () => Promise.reject(new Error('the validator is away'));
+const forEver = (signal: AbortSignal) => once(signal, 'abort');
+
+async function pass(harness: Harness, ms: number): Promise<readonly string[]> {
+  for (let left = ms; left > 0; left -= 500) {
+    await harness.clock.advance(500);
+    await harness.settle();
+  }
+  return await story(harness);
+}
+
+/** A validator without a time limit of its own. */
+const slow = (msOf: (template: string) => number) => ({
+  plugin: definePlugin({
+    name: 'slow',
+    apiVersion: 1,
+    options: z.strictObject({}),
+    judge: 'custom',
+    setup({ name, hooks, clock }) {
+      hooks.validate.tapPromise({ name, deadlineMs: Infinity }, ({ config }, _findings, { signal }) =>
+        clock.sleep(msOf(config.haproxyConfig.template), signal),
+      );
+    },
+  }),
+});
+
+test.for<[string, Start]>([
+  ['gets no verdict', { judge: judging({ old: away }) }],
+  ['waits for ever', { plugins: [slow((template) => (template === 'old' ? Infinity : 0))] }],
+])('the new config starts within seconds if only the former one %s', async ([, trouble]) => {
+  await using harness = await start(await afterRefusal(), 'new', trouble);
+  const accepted = async (ms: number) => (await pass(harness, ms)).filter((one) => one.startsWith('acc'));
+  expect(await accepted(HEAD_START_MS + GRACE_MS - 500)).toEqual([]);
+  expect(await accepted(1_500)).toEqual(['accepted new']);
+});
+
+test.for([9_000, 14_000, 200_000])('checks of %i ms do not let the refused config through', async (ms) => {
+  await using harness = await start(await afterRefusal(), 'new', { plugins: [slow(() => ms)] });
+  expect(await pass(harness, ms)).toEqual(['accepted old']);
+  expect(await pass(harness, ms + 500)).toEqual(['accepted old', 'rejected review: no']);
+});
+
+test.for([4_000, 10_000, 11_000, 12_000, 17_000, 135_000])(
+  'a validator that is away for %i ms does not let the refused config through',
+  async (ms) => {
+    await using harness = await start(await afterRefusal(), 'new', { judge: judging({ old: away, new: away }) });
+    await pass(harness, ms);
+    harness.judge = undefined;
+    expect(await pass(harness, 70_000)).toEqual(['accepted old', 'rejected review: no']);
+  },
+);
+
+/** Starts where the former config has one more watch, whose objects come by `filled`. */
+async function withOtherWatch(filled: (signal: AbortSignal) => Promise<unknown>, othersMs = 0): Promise<Harness> {
+  const state = await afterRefusal();
+  state.set(NAME, state.get(NAME)!.replace('"slices":', '"more":'));
+  return await start(state, 'new', {
+    prepare({ source, clock }) {
+      source.filled = async (signal) => {
+        if (source.watching.at(-1)!.watches.includes('more')) await filled(signal);
+        else if (othersMs > 0) await clock.sleep(othersMs, signal);
+      };
     },
   });
-  for (const pause of [1_000, 2_000]) {
-    expect(await story(harness)).toEqual([]);
-    await harness.clock.advance(pause);
-  }
+}
+
+test.for([0, 150_000])('a watch of the former config may take seconds longer than %i ms', async (ms) => {
+  await using harness = await withOtherWatch(forEver, ms);
+  expect(await pass(harness, ms + HEAD_START_MS - 500)).toEqual([]);
+  expect(await pass(harness, 500)).toEqual(['accepted new']);
+  expect(harness.source.watching.map(({ signal }) => signal.aborted)).toEqual([false, true]);
+});
+
+test('the new config starts at once if a watch of the former one lacks its right', async () => {
+  await using harness = await withOtherWatch(forEver);
+  harness.source.refusals = ['forbidden'];
+  expect(await pass(harness, 500)).toEqual(['accepted new']);
+});
+
+test('the new config starts at once if a watch of the former one fails', async () => {
+  await using harness = await withOtherWatch(away);
   expect(await story(harness)).toEqual(['accepted new']);
 });
 
-test('a former config with other watches has little time, also over a reload', async () => {
+test('a former config with other watches is resumed, and each kind is listed once', async () => {
+  await using harness = await withOtherWatch(async () => {});
+  expect(await story(harness)).toEqual(['accepted old', 'rejected review: no']);
+  expect(harness.source.watching).toHaveLength(2);
+});
+
+test.for([
+  ['has an unknown key', '"unknown":1'],
+  ['fails its tests', '"validationTests":{"t":{"assertions":[{"type":"contains","pattern":"absent"}]}}'],
+])('the new config starts at once if the former one %s under this program', async ([, more]) => {
   const state = await afterRefusal();
-  state.set(NAME, state.get(NAME)!.replace('"namespaces":[]', '"namespaces":["gone"]'));
-  await using harness = await start(state, 'new', {
-    async judge({ config }, _findings, signal) {
-      if (config.haproxyConfig.template === 'old') await once(signal, 'abort');
-    },
-  });
-  await harness.clock.advance(RESUME_WITH_OTHER_WATCHES_MS - 1_000);
-  await configure(harness, 'new');
-  expect(await story(harness)).toEqual([]);
-  await harness.clock.advance(400);
+  state.set(NAME, state.get(NAME)!.replace('"haproxyConfig":', `${more},"haproxyConfig":`));
+  await using harness = await start(state, 'new');
   expect(await story(harness)).toEqual(['accepted new']);
+});
+
+test('a program with one more plugin resumes the former config, with the defaults of that plugin', async () => {
+  const plugin = definePlugin({
+    name: 'newer',
+    apiVersion: 1,
+    options: z.strictObject({}),
+    config: { key: 'newer', schema: z.string().default('usual') },
+    setup() {},
+  });
+  const state = await afterRefusal();
+  for (let starts = 0; starts < 2; starts++) {
+    await using harness = await start(state, 'new', { plugins: [{ plugin }] });
+    expect(await story(harness)).toEqual(['accepted old', 'rejected review: no']);
+    expect(harness.controller.status().config!.owned).toEqual({ newer: 'usual' });
+  }
 });

@@ -1,29 +1,36 @@
-import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { parseDocument, type MergedConfig } from '../contract/index.ts';
-import { deepFreeze } from '../tools/deep-freeze.ts';
+import { parseDocument, type ConfigSource, type MergedConfig } from '../contract/index.ts';
+import { canonicalJson } from '../tools/canonical-json.ts';
 import { KeptDocument, type KeptDocumentOptions } from '../tools/kept-document.ts';
-
-/** A start spends at most this time on the former configuration. */
-export const RESUME_MS = 120_000;
-/** The same if it has a watch that the new one lacks: the right to that watch may be gone. */
-export const RESUME_WITH_OTHER_WATCHES_MS = 15_000;
+import { sha256 } from '../tools/sha256.ts';
 
 const Document = z.strictObject({
   version: z.literal(1),
-  /** The digest of the refused configuration, and the one that went on serving. */
   refusal: z
     .strictObject({
-      digest: z.string(),
-      serving: z.looseObject({ digest: z.string(), watchedResources: z.looseObject({}) }),
+      /** Of the refused configuration, and of its sources. Another release may merge the same sources to another digest. */
+      digests: z.array(z.string()),
+      /** The sources that went on serving. One without `spec` is the same in both configurations. */
+      serving: z.array(
+        z.strictObject({ kind: z.enum(['library', 'config']), name: z.string(), spec: z.unknown().optional() }),
+      ),
     })
     .optional(),
 });
+type Refusal = z.output<typeof Document>['refusal'];
 
-interface Refusal {
-  readonly digest: string;
-  readonly serving: MergedConfig;
+export interface SourcedConfig {
+  readonly merged: MergedConfig;
+  readonly sources: readonly ConfigSource[];
 }
+
+const digestsOf = ({ merged, sources }: SourcedConfig): string[] => [
+  merged.digest,
+  sha256(canonicalJson(sources.map(({ kind, name, spec }) => ({ kind, name, spec })))),
+];
+
+const namesake = ({ sources }: SourcedConfig, { kind, name }: Pick<ConfigSource, 'kind' | 'name'>) =>
+  sources.find((one) => one.kind === kind && one.name === name);
 
 /**
  * Remembers that the hook `reviewConfig` has refused a configuration. A review needs a configuration to compare with, so a start on the
@@ -33,33 +40,26 @@ export class WithheldConfig {
   readonly #options: Omit<KeptDocumentOptions, 'name' | 'quietMs'>;
   readonly #document: KeptDocument;
   #isRead = false;
-  #refusal: Refusal | undefined;
-  #resumesUntil: number | undefined;
+  #hasGivenUp = false;
+  #refusal: Refusal;
 
   constructor(options: Omit<KeptDocumentOptions, 'name' | 'quietMs'>) {
     this.#options = options;
     this.#document = new KeptDocument({ ...options, name: 'withheld-config', quietMs: 0 });
   }
 
-  /** The configuration to start with in place of `loaded`, if there is one. @throws Cancelled */
-  async formerOf(loaded: MergedConfig, signal: AbortSignal): Promise<MergedConfig | undefined> {
+  /** The sources to start with in place of `loaded`, if there are any. @throws Cancelled */
+  async formerOf(loaded: SourcedConfig, signal: AbortSignal): Promise<readonly ConfigSource[] | undefined> {
     if (!this.#isRead) this.#refusal = this.#parse(await this.#document.read(signal));
     this.#isRead = true;
-    if (this.#refusal?.digest !== loaded.digest) return undefined;
-    const now = this.#options.clock.now();
-    const { serving } = this.#refusal;
-    const hasOtherWatches = Object.entries(serving.watchedResources).some(
-      ([name, watch]) => !isDeepStrictEqual(asJson(watch), asJson(loaded.watchedResources[name])),
-    );
-    this.#resumesUntil ??= now + (hasOtherWatches ? RESUME_WITH_OTHER_WATCHES_MS : RESUME_MS);
-    if (now < this.#resumesUntil) return serving;
-    this.giveUp(new Error('it was not validated in time'));
-    return undefined;
-  }
-
-  /** The time that is left for resuming. */
-  get leftMs(): number {
-    return Math.max(0, (this.#resumesUntil ?? 0) - this.#options.clock.now());
+    const refusal = this.#refusal;
+    if (refusal === undefined || this.#hasGivenUp) return undefined;
+    if (!digestsOf(loaded).some((digest) => refusal.digests.includes(digest))) return undefined;
+    return refusal.serving.map(({ kind, name, spec }) => {
+      const present = namesake(loaded, { kind, name });
+      if (spec === undefined && present !== undefined) return present;
+      return { kind, name, spec, ...(present?.original && { original: present.original }) };
+    });
   }
 
   /** Why the document could not be read yet. */
@@ -68,40 +68,40 @@ export class WithheldConfig {
   }
 
   /** Ends the attempts to resume. */
-  giveUp(error: Error): void {
-    if (this.#resumesUntil === -Infinity) return;
-    this.#resumesUntil = -Infinity;
+  giveUp(error: unknown): void {
+    this.#hasGivenUp = true;
     this.#options.log.warn(
       { err: error },
       'the former configuration cannot serve, so the new one starts without a review',
     );
   }
 
-  refused({ digest }: MergedConfig, serving: MergedConfig): void {
-    if (this.#refusal?.digest === digest && this.#refusal.serving.digest === serving.digest) return;
-    // Its validation tests are large, and have passed.
-    const refusal = { digest, serving: { ...serving, validationTests: {} } };
-    this.#put(isPlainData(serving.owned) ? refusal : undefined);
+  refused(candidate: SourcedConfig, serving: SourcedConfig): void {
+    const kept = serving.sources.map(({ kind, name, spec }) => {
+      const same = namesake(candidate, { kind, name });
+      return { kind, name, ...(!(same && canonicalJson(same.spec) === canonicalJson(spec)) && { spec }) };
+    });
+    this.#put({ digests: digestsOf(candidate), serving: kept });
   }
 
-  accepted({ digest }: MergedConfig): void {
-    if (this.#refusal !== undefined && this.#refusal.serving.digest !== digest) this.#put(undefined);
+  /** Another configuration serves. */
+  forget(): void {
+    this.#put(undefined);
   }
 
   close(): Promise<void> {
     return this.#document.close();
   }
 
-  #put(refusal: Refusal | undefined): void {
+  #put(refusal: Refusal): void {
+    if (JSON.stringify(refusal) === JSON.stringify(this.#refusal)) return;
     this.#refusal = refusal;
     this.#document.put(() => JSON.stringify({ version: 1, refusal }));
   }
 
-  #parse(text: string | undefined): Refusal | undefined {
+  #parse(text: string | undefined): Refusal {
     try {
-      return text === undefined
-        ? undefined
-        : (deepFreeze(parseDocument(Document, text).refusal) as Refusal | undefined);
+      return text === undefined ? undefined : parseDocument(Document, text).refusal;
     } catch (error) {
       this.#options.log.warn(
         { err: error },
@@ -110,15 +110,4 @@ export class WithheldConfig {
       return undefined;
     }
   }
-}
-
-const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value ?? null));
-
-/** Whether JSON keeps a value. The schema of a plugin may turn its key of the configuration into anything. */
-function isPlainData(value: unknown): boolean {
-  if (typeof value === 'number') return Number.isFinite(value);
-  if (typeof value !== 'object' || value === null)
-    return !['function', 'bigint', 'symbol'].includes(typeof value);
-  const isPlain = [Object.prototype, Array.prototype, null].includes(Object.getPrototypeOf(value) as object);
-  return isPlain && Object.values(value).every(isPlainData);
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PREVIEWS, type ConfigSet } from '@haptic/core/contract';
 import type { Controller } from '@haptic/core/runtime';
 import { impactOnSample } from '@haptic/impact/effects';
-import { diff } from '@haptic/inspect/answers';
+import { diffWithPromises } from '@haptic/inspect/answers';
 import type { DiffReport } from '@haptic/inspect/client';
 import { connect } from '@haptic/upgrade/connect';
 import { compose } from '@haptic/presets/compose';
@@ -68,12 +68,13 @@ async function compare(
   const after = await render(controller, { set, before, haproxyVersion }, run);
   const sample = await sampleOf(run.flags, run.log, run.signal);
   const traffic = sample && (await impactOnSample(before, after, sample));
-  const report = diff({
+  const options = {
     before,
     after,
     previews: controller.host.use(PREVIEWS),
     pods: [],
     text: run.flags.text ?? false,
-  });
+  };
+  const report = await diffWithPromises(controller.host, options, run.signal);
   return { ...report, ...(traffic && { traffic }) };
 }

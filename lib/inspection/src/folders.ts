@@ -10,7 +10,7 @@ import {
   type JsonObject,
 } from '@haptic/core/contract';
 import type { Controller } from '@haptic/core/runtime';
-import { diff, questions, type Served, type Subject } from '@haptic/inspect/answers';
+import { diffWithPromises, questions, type Served, type Subject } from '@haptic/inspect/answers';
 import type { DiffReport, Questions } from '@haptic/inspect/client';
 import { compose } from '@haptic/presets/compose';
 import { onceOnlyPreset, type FolderChoice } from '@haptic/presets';
@@ -39,7 +39,7 @@ export async function diffFolders(
     { set: await configOf(next, run), objects: next, before, haproxyVersion },
     run,
   );
-  return diff({ before, after, previews: old.host.use(PREVIEWS), pods: [], text });
+  return await diffWithPromises(old.host, { before, after, previews: old.host.use(PREVIEWS), pods: [], text }, run.signal);
 }
 
 export function openFolders(

@@ -12,7 +12,7 @@ import {
   type PluginContext,
 } from '@haptic/core/contract';
 import { FollowedCredentials } from '@haptic/tls';
-import { CONFIG_NAME, KUBE } from '@haptic/kube';
+import { CONFIG_NAME, getObject, KUBE } from '@haptic/kube';
 import { validateReview } from './validate-review.ts';
 import { Deletions } from './review-deletion.ts';
 import { createServer } from './server.ts';
@@ -20,6 +20,8 @@ import { deletionDeadline } from './webhook-configuration.ts';
 import { WebhookRegistration, type WebhookPlace } from './webhook-registration.ts';
 
 export { webhookConfiguration, type WebhookTarget } from './webhook-configuration.ts';
+
+const NAMESPACES = { apiVersion: 'v1', resource: 'namespaces', kind: 'Namespace', namespaced: false };
 
 /** The leader fills in the webhooks of an existing ValidatingWebhookConfiguration. */
 const registerSchema = z.strictObject({
@@ -70,6 +72,10 @@ export default definePlugin({
     const deletions = new Deletions({
       controller,
       review: () => context.tryUse(DELETION_REVIEW),
+      async namespace(name, signal) {
+        const kube = context.tryUse(KUBE);
+        return kube && (await getObject(kube.api, { resource: NAMESPACES, name }, { signal }));
+      },
       deadlineMs: deletionDeadline(deadline),
       clock,
       log,

@@ -13,6 +13,8 @@ import { apiVersionOf, withOutcome, type ReviewAnswer, type ReviewRequest } from
 export interface DeletionsOptions {
   readonly controller: Pick<ControllerAccess, 'served'>;
   readonly review: () => DeletionReview | undefined;
+  /** Reads a namespace from the API server, since most configurations watch none. */
+  readonly namespace: (name: string, signal: AbortSignal) => Promise<KubeObject | undefined>;
   readonly deadlineMs: number;
   readonly clock: Pick<Clock, 'sleep'>;
   readonly log: Log;
@@ -39,11 +41,23 @@ export class Deletions {
   async answer(request: ReviewRequest, signal: AbortSignal): Promise<ReviewAnswer> {
     const first = await withOutcome(request, (admitted) => this.#review(request, admitted, signal));
     if (first.allowed) return first;
+    if (await this.#isTerminating(request.namespace, signal)) return ALLOWED;
     await this.#options.clock.sleep(CATCH_UP_MS, signal).catch(() => undefined);
     return await withOutcome(request, async (admitted) => {
       const second = await this.#review(request, admitted, signal);
       return signal.aborted ? first : second;
     });
+  }
+
+  /** `kubectl delete -f` may delete a namespace before its objects, and a finalizer may wait for them. They are lost in any case. */
+  async #isTerminating(name: string | undefined, signal: AbortSignal): Promise<boolean> {
+    if (!name) return false;
+    try {
+      return 'deletionTimestamp' in ((await this.#options.namespace(name, signal))?.metadata ?? {});
+    } catch (error) {
+      this.#options.log.warn({ err: error, namespace: name }, 'cannot tell whether a namespace is being deleted');
+      return false;
+    }
   }
 
   async #review(
@@ -55,8 +69,7 @@ export class Deletions {
     const [served, review] = [controller.served(), this.#options.review()];
     if (served === undefined || review === undefined || request.operation !== 'DELETE') return ALLOWED;
     const watches = review.watches(served.config).filter((watch) => holds(served, watch, request));
-    if (watches.length === 0 || !request.oldObject || isTerminating(served, request.namespace))
-      return ALLOWED;
+    if (watches.length === 0 || !request.oldObject) return ALLOWED;
     if (this.#open >= MOST_OPEN) return unreviewed('too many wait');
     const findings: Parameters<ReviewCollector['add']>[0][] = [];
     const isForced = request.options?.gracePeriodSeconds === 0;
@@ -96,15 +109,6 @@ function holds({ config, view }: RenderInput, watch: string, request: ReviewRequ
     apiVersions.includes(apiVersionOf(request)) &&
     view.watches.includes(watch) &&
     view.watch(watch).get(namespace, name) !== undefined
-  );
-}
-
-/** `kubectl delete -f` may delete a namespace before its objects. They are lost in any case. */
-function isTerminating({ config, view }: RenderInput, namespace = ''): boolean {
-  return view.watches.some(
-    (watch) =>
-      config.watchedResources[watch]?.resources === 'namespaces' &&
-      'deletionTimestamp' in (view.watch(watch).get('', namespace)?.metadata ?? {}),
   );
 }
 

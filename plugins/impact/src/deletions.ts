@@ -18,6 +18,10 @@ export interface Change extends ProposedChange {
   readonly deletion?: ProposedDeletion;
 }
 
+export function namespaceOf({ proposal }: ProposedChange): string {
+  return ('object' in proposal ? proposal.object.metadata : proposal.delete).namespace ?? '';
+}
+
 export type Review = (
   change: Change,
   findings: ReviewCollector,

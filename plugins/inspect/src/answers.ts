@@ -8,7 +8,7 @@ import { top, topSchema } from './top.ts';
 import { requestSchema } from './why/request.ts';
 import { why, whyAt } from './why/why.ts';
 
-export { diff } from './diff/diff.ts';
+export { diff, diffWithPromises } from './diff/diff.ts';
 export { Served } from './served.ts';
 export { Router } from './why/router.ts';
 export type { Subject } from './subject.ts';

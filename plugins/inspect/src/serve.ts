@@ -14,7 +14,7 @@ import {
 } from '@haptic/core/contract';
 import { parsed, questions, serving } from './answers.ts';
 import { API_PATH } from './client.ts';
-import { diff, type DiffReport } from './diff/diff.ts';
+import { diffWithPromises, type DiffReport } from './diff/diff.ts';
 import { proposalsOf, proposedSchema } from './diff/proposals.ts';
 import { PAST, PROMISE_PROBLEMS, TRAFFIC_IMPACT } from './extensions.ts';
 import { page } from './page/page.ts';
@@ -91,7 +91,6 @@ async function preview(context: PluginContext, subject: Subject, asked: unknown)
   const before = servedOf(context, await previews.render(base, [], signal));
   const after = servedOf(context, await previews.render(base, proposalsOf(objects, base.view), signal));
   const traffic = await context.tryUse(TRAFFIC_IMPACT)?.(before, after, signal);
-  const broken = (await context.tryUse(PROMISE_PROBLEMS)?.ofChange(before, after, signal)) ?? [];
-  const report = diff({ before, after, previews, pods: live?.pods ?? [], text });
-  return { ...report, newProblems: [...report.newProblems, ...broken], ...(traffic && { traffic }) };
+  const report = await diffWithPromises(context, { before, after, previews, pods: live?.pods ?? [], text }, signal);
+  return { ...report, ...(traffic && { traffic }) };
 }

@@ -7,6 +7,7 @@ import { helmBinary } from '../../../tools/kube/index.ts';
 import { currentMinor, forEachCluster } from '../../cluster/index.ts';
 import { place, start } from '../../e2e/haptic-process.ts';
 import { promise } from '../../impact/promise-site.ts';
+import { command } from '../../inspect/shop.ts';
 import { WebhookPlace } from '../../kube/admission/webhook.ts';
 import { sharedDefinitions } from '../../kube/definitions.ts';
 import { leanCommand } from '../../program/index.ts';
@@ -202,7 +203,17 @@ forEachCluster(
       await expect
         .poll(() => read('events', '.items[?(@.reason=="PromiseBroken")].message'), POLL)
         .toContain('does not hold any more: GET http://shop.test/cart');
+      expect(await read('hpromise/cart', '.status.lost')).toBe('[0]');
       expect(controller.stdout()).not.toMatch(/forbidden/);
+      process.kill(controller.pid, 'SIGTERM');
+      await controller.ended;
+
+      controller = await run();
+      const doctor = async (): Promise<string> => {
+        const page = controller.log().find(({ msg }) => msg === 'answers probes')?.['port'];
+        return page ? (await command('doctor', `--controller=http://127.0.0.1:${Number(page)}`)).out : '';
+      };
+      await expect.poll(doctor, POLL).toMatch(/PromiseBroken.*cart: expected Service web, found status 403/s);
       process.kill(controller.pid, 'SIGTERM');
       await controller.ended;
 

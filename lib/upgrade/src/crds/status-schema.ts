@@ -55,6 +55,10 @@ export const promiseStatus = z.strictObject({
     .array(z.int().min(0))
     .exactOptional()
     .describe('The positions of the requests that hold, from 0.'),
+  lost: z
+    .array(z.int().min(0))
+    .exactOptional()
+    .describe('The positions of the requests that have held, and do not hold now.'),
   conditions: z
     .array(condition)
     .max(8)

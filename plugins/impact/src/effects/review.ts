@@ -3,7 +3,7 @@ import type { PluginContext, ReviewCollector, StoreView } from '@haptic/core/con
 import type { TrafficImpact } from '@haptic/inspect';
 import type { Served } from '@haptic/inspect/why';
 import { compare, compareProposal, type Comparison } from '../compare.ts';
-import { mayBeKept, type Change } from '../deletions.ts';
+import { mayBeKept, namespaceOf, type Change } from '../deletions.ts';
 import { readSample } from '../sample/agents.ts';
 import { predict, type HostImpact, type Impact } from './predict.ts';
 import { statementsOf } from './statements.ts';
@@ -51,10 +51,7 @@ export async function reviewProposal(
   const comparison = await compareProposal(context, change);
   const impact = comparison && (await impactOf(context, comparison, LIMITS_MS.admission, signal));
   if (comparison === undefined || impact === undefined) return;
-  const { proposal } = change;
-  const namespace =
-    'object' in proposal ? (proposal.object.metadata.namespace ?? '') : proposal.delete.namespace;
-  const statements = statementsOf(impact, namespace).filter(({ tone }) => tone !== 'repair');
+  const statements = statementsOf(impact, namespaceOf(change)).filter(({ tone }) => tone !== 'repair');
   const texts = statements.slice(0, MOST_WARNINGS).map(({ text }) => text);
   if (statements.length > MOST_WARNINGS)
     texts.push(`and ${statements.length - MOST_WARNINGS} more; \`haptic diff\` lists all`);

@@ -11,6 +11,7 @@ import {
 } from '@haptic/core/contract';
 import type { Diagnosis } from '@haptic/inspect';
 import { servedOf, type Served } from '@haptic/inspect/why';
+import { KUBE } from '@haptic/kube';
 import type { PluginStatus } from '@haptic/publish';
 import { SAMPLE } from '../sample/service.ts';
 import { AdmittedChanges } from './admitted.ts';
@@ -23,7 +24,7 @@ import { countedRequests, readPromise } from './promised.ts';
 import { reviewConfig } from './review-config.ts';
 import { reviewProposal } from './review-proposal.ts';
 import type { CheckedPromise, Promises } from './service.ts';
-import { installationOf, statusOf, TOO_MANY } from './status.ts';
+import { installationOf, statusOf, TOO_MANY, writtenResults } from './status.ts';
 import { suggest } from './suggest.ts';
 
 /** All work on promises. It is loaded when the first one exists. */
@@ -78,14 +79,25 @@ export class Keeper implements Promises {
 
   /** Brings `statuses` up to date. Returns whether they may have changed. */
   async follow(render: RenderedInput, objects: readonly KubeObject[], signal: AbortSignal): Promise<boolean> {
+    if (this.#monitor === undefined) await this.#resumeLosses(objects, signal);
     const monitor = (this.#monitor ??= new Monitor(this.#context, this.#checker));
     if (!(await monitor.update(render, objects, signal))) return false;
     this.#losses.update(objects, (one) => monitor.resultOf(one));
     const installation = installationOf(this.#context);
     this.statuses = objects.map((object) =>
-      statusOf(object, (one) => monitor.resultOf(one), render.input.config, installation),
+      statusOf(object, (one) => monitor.resultOf(one), { config: render.input.config, installation, lost: this.#losses.positionsIn(object) }),
     );
     return true;
+  }
+
+  async #resumeLosses(objects: readonly KubeObject[], signal: AbortSignal): Promise<void> {
+    if (this.#context.tryUse(KUBE) === undefined) return;
+    try {
+      this.#losses.resume(await writtenResults(this.#context, objects, signal));
+    } catch (error) {
+      signal.throwIfAborted();
+      this.#context.log.warn({ err: error }, 'cannot read which promises held under the former leader');
+    }
   }
 
   /** Drops the results, and the render that they are about. */

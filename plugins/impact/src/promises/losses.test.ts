@@ -3,6 +3,7 @@ import { memoryLog } from '@haptic/core/testing';
 import { expect, test } from 'vitest';
 import type { Result } from './answers.ts';
 import { Losses } from './losses.ts';
+import { readPromise } from './promised.ts';
 
 const promise = (...paths: readonly string[]): KubeObject => ({
   apiVersion: 'haproxy-haptic.org/v1alpha1',
@@ -54,4 +55,21 @@ test.for<[string, ...Step[]]>([
     }));
     expect([gauges.get('cart'), events]).toEqual([lost, count]);
   }
+});
+
+test.for<['holding' | 'lost' | undefined, Result['state'], number[], number]>([
+  ['lost', 'Broken', [0], 0],
+  ['lost', 'Undecided', [0], 0],
+  ['lost', 'Holds', [], 0],
+  ['holding', 'Broken', [0], 1],
+  ['holding', 'Undecided', [], 0],
+  [undefined, 'Broken', [], 0],
+])('a new leader reads %s and finds %s', ([written, state, lost, count]) => {
+  const meter = { gauge() {}, remove() {} } as unknown as Meter;
+  let events = 0;
+  const losses = new Losses({ log: memoryLog(), meter, tryUse: () => ({ record: () => events++ }) as never });
+  const object = promise('a');
+  losses.resume(new Map(written && [[readPromise(object).requests[0]!, written]]));
+  losses.update([object], () => ({ state, message: 'why' }));
+  expect([losses.positionsIn(object), losses.problems.length, events]).toEqual([lost, lost.length, count]);
 });

@@ -11,10 +11,11 @@ import { PUBLICATIONS } from '@haptic/publish';
 import type { Result } from './answers.ts';
 import { brokenPromise } from './problems.ts';
 import { readPromise, type Promised } from './promised.ts';
+import type { WrittenResults } from './status.ts';
 
 const LOST: MetricDefinition = {
   name: 'haptic_promise_lost_requests',
-  help: 'Requests of a promise that have held under this leader, and do not hold now. Only such promises have it.',
+  help: 'Requests of a promise that have held, and do not hold now. Only such promises have it.',
   labels: ['namespace', 'name'],
 };
 
@@ -26,6 +27,10 @@ interface Known {
   /** For each request that has held: why it is lost, or null while it holds. */
   readonly requests: ReadonlyMap<string, string | null>;
 }
+
+/** Logs have more readers than the promise has, so they get no query. */
+const lossText = ({ text }: Promised, why: string): string =>
+  `${text.split('?')[0]!.slice(0, 300)}: ${why.replaceAll(/\?\S*/g, '')}`;
 
 const lostOf = (known: Known | undefined): readonly string[] =>
   [...(known?.requests.values() ?? [])].filter((text) => text !== null);
@@ -49,6 +54,24 @@ export class Losses {
       .map((known) =>
         brokenPromise(known.object, lostOf(known), '`haptic why --at now URL` names the change'),
       );
+  }
+
+  /** The positions of the lost requests of a promise. */
+  positionsIn(object: KubeObject): readonly number[] {
+    const known = this.#known.get(describeRef(refOf(object)));
+    return readPromise(object).requests.flatMap((one, index) => (known?.requests.get(idOf(one)) ? index : []));
+  }
+
+  /** Goes on from what the former leader has written. */
+  resume(written: WrittenResults): void {
+    const entry = (one: Promised) =>
+      [idOf(one), written.get(one) === 'lost' ? lossText(one, 'it has stopped holding') : null] as const;
+    this.#known = new Map(
+      Array.from(
+        Map.groupBy(written.keys(), ({ object }) => object),
+        ([object, own]) => [describeRef(refOf(object)), { object, requests: new Map(own.map(entry)) }],
+      ),
+    );
   }
 
   update(objects: readonly KubeObject[], resultOf: (promised: Promised) => Result | undefined): void {
@@ -80,8 +103,7 @@ export class Losses {
       else if (before === undefined || result === undefined) continue;
       else if (result.state === 'Undecided') requests.set(id, before);
       else {
-        // Logs have more readers than the promise has, so they get no query.
-        const text = `${promised.text.split('?')[0]!.slice(0, 300)}: ${result.message.replaceAll(/\?\S*/g, '')}`;
+        const text = lossText(promised, result.message);
         requests.set(id, text);
         if (before !== null) continue;
         news.push(text);

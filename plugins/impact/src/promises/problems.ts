@@ -19,6 +19,12 @@ const NO_TIME: Diagnosis = {
   next: 'try again, or run `haptic validate` on the folder',
 };
 
+const NO_ANSWER: Diagnosis = {
+  ...NO_TIME,
+  message: 'only HAProxy can tell whether the new configuration keeps all of them, and it gave no answer',
+  next: 'install HAProxy or name it with --haproxy; `haptic validate --resources DIR` says why it fails',
+};
+
 export function brokenPromise(object: KubeObject, failures: readonly string[], next: string): Diagnosis {
   const subject = describeRef(refOf(object));
   return {
@@ -37,18 +43,21 @@ export async function problemsOfChange(
   after: Served,
   signal: AbortSignal,
 ): Promise<readonly Diagnosis[]> {
+  const isOfConfig = before.input.config.digest !== after.input.config.digest;
+  if (isOfConfig && before.plan.id === after.plan.id) return [];
   const { touched } = compare(before, after);
   const isWide = rulesKey(before) !== rulesKey(after);
   const requests = countedRequests(objectsIn(after.input, WATCH)).filter(
     ({ host }) => isWide || touched.has(host),
   );
   using limit = new TimeLimit(LONGEST_MS, signal);
-  const breaches = await breachesOf(checker, { before, after }, requests, {
-    signal: limit.signal,
-    queue: 'diff',
-  });
+  // The walk knows only the shipped rules, so HAProxy gets each request for another configuration.
+  const options = { signal: limit.signal, queue: 'diff', alwaysAsks: isOfConfig };
+  const breaches = await breachesOf(checker, { before, after }, requests, options);
+  // Without an HAProxy all of them are undecided, which says nothing about any one.
+  const told = breaches.filter(({ result }) => !isOfConfig || result.state !== 'Undecided');
   const broken = Array.from(
-    Map.groupBy(breaches, ({ promised }) => promised.object),
+    Map.groupBy(told, ({ promised }) => promised.object),
     ([object, own]) =>
       brokenPromise(
         object,
@@ -61,5 +70,6 @@ export async function problemsOfChange(
           : 'keep the answer, or change the promise first',
       ),
   );
-  return limit.signal.aborted ? [...broken, NO_TIME] : broken;
+  if (limit.signal.aborted) return [...broken, NO_TIME];
+  return told.length < breaches.length ? [...broken, NO_ANSWER] : broken;
 }

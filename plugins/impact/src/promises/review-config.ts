@@ -19,7 +19,7 @@ import { waysOf, type Checker, type CheckOptions } from './checker.ts';
 import { objectsAbout } from './few-objects.ts';
 import { isOverridden, objectsIn, WATCH } from './kind.ts';
 import { countedRequests, type Promised } from './promised.ts';
-import { confirmedRequests } from './status.ts';
+import { writtenResults } from './status.ts';
 
 const judge = 'promise';
 
@@ -46,8 +46,8 @@ export async function reviewConfig(
   const live = requests.length > 0 ? await change.before() : undefined;
   if (live === undefined) return;
   // Both renders of a preflight come from the new program. Only the statuses tell what holds with the running one.
-  const confirmed =
-    caller === 'preflight' ? await confirmedRequests(context, objectsIn(input, WATCH), signal) : undefined;
+  const written =
+    caller === 'preflight' ? await writtenResults(context, objectsIn(input, WATCH), signal) : undefined;
   const isHarmless =
     live.rendered.plan.id === rendered.plan.id || onlyEnforces(live.input.config, input.config);
   using limit = new TimeLimit(CONFIG_REVIEW_MS, signal);
@@ -55,7 +55,7 @@ export async function reviewConfig(
   const [before, after] = [servedOf(context, live), servedOf(context, change.after)];
   const review = async (some: readonly Promised[]) => {
     const { held = [], others = [] } = Object.groupBy(some, (one) =>
-      confirmed?.has(one) ? 'held' : 'others',
+      written?.get(one) === 'holding' ? 'held' : 'others',
     );
     const results = await checker.check(after, await waysOf(after, held), options);
     const failures: readonly Failure[] = [

@@ -11,7 +11,7 @@ import {
 import { TimeLimit } from '@haptic/core/tools';
 import { servedOf } from '@haptic/inspect/why';
 import { compareProposal, type Comparison } from '../compare.ts';
-import { mayBeKept, type Change } from '../deletions.ts';
+import { mayBeKept, namespaceOf, type Change } from '../deletions.ts';
 import type { AdmittedChanges } from './admitted.ts';
 import { breachesOf, shortList, type Breach, type Steps } from './breaches.ts';
 import { waysOf, type Checker, type CheckOptions } from './checker.ts';
@@ -37,7 +37,7 @@ export async function reviewProposal(
   signal: AbortSignal,
 ): Promise<void> {
   const { proposal } = change;
-  const { namespace = '' } = 'object' in proposal ? proposal.object.metadata : proposal.delete;
+  const namespace = namespaceOf(change);
   using limit = new TimeLimit(timeLeft(context, change), signal);
   const options = { signal: limit.signal, queue: namespace, isAdmission: true };
   if (proposal.watch === WATCH) {
@@ -81,7 +81,7 @@ async function verdictOf(
   tried: Steps,
 ): Promise<Verdict> {
   const { proposal } = change;
-  const { namespace = '' } = 'object' in proposal ? proposal.object.metadata : proposal.delete;
+  const namespace = namespaceOf(change);
   const requests = touchedRequests(comparison, namespace);
   const breaches = await breachesOf(checker, comparison, requests, options, tried);
   const isDenied = (breach: Breach): boolean => isBinding(breach, change, comparison, namespace);

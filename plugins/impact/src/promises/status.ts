@@ -37,12 +37,11 @@ function conditionOf(object: KubeObject, resultOf: (promised: Promised) => Resul
   };
 }
 
-/** @param installation Several installations may watch one promise. One that serves nothing of it leaves the status to the others. */
+/** Several installations may watch one promise. One that serves nothing of it leaves the status to the others. */
 export function statusOf(
   object: KubeObject,
   resultOf: (promised: Promised) => Result | undefined,
-  config: MergedConfig,
-  installation: string,
+  { config, installation, lost }: { readonly config: MergedConfig; readonly installation: string; readonly lost: readonly number[] },
 ): PluginStatus {
   const found = conditionOf(object, resultOf);
   const overridden = isOverridden(config, object) ? "; the operator's config overrides this promise" : '';
@@ -55,7 +54,7 @@ export function statusOf(
   );
   return {
     object,
-    content: JSON.stringify([condition, holding]),
+    content: JSON.stringify([condition, holding, lost]),
     fields(live, { generation, time }) {
       const conditions = (live['conditions'] ?? []) as readonly Live[];
       const isCurrent = conditions.some(({ observedGeneration }) => observedGeneration === generation);
@@ -64,6 +63,7 @@ export function statusOf(
       return {
         installation,
         holding,
+        ...((lost.length > 0 || 'lost' in live) && { lost }),
         conditions: mergeConditions(conditions, ours, new Set(), time) ?? conditions,
       };
     },
@@ -77,25 +77,31 @@ export function installationOf({ tryUse }: PluginContext): string {
 interface WrittenStatus {
   readonly installation?: string;
   readonly holding?: readonly number[];
+  readonly lost?: readonly number[];
   readonly conditions?: readonly DeclaredCondition[];
 }
 
-/** The requests that hold in this installation, as the statuses in the cluster say. The watch leaves statuses out. */
-export async function confirmedRequests(
+/** The requests that hold in this installation, and those that have stopped holding. */
+export type WrittenResults = ReadonlyMap<Promised, 'holding' | 'lost'>;
+
+/** What the statuses in the cluster say. The watch leaves statuses out. */
+export async function writtenResults(
   context: PluginContext,
   objects: readonly KubeObject[],
   signal: AbortSignal,
-): Promise<ReadonlySet<Promised>> {
-  const confirmed = new Set<Promised>();
+): Promise<WrittenResults> {
+  const results = new Map<Promised, 'holding' | 'lost'>();
   const byUid = new Map(objects.map((object) => [object.metadata.uid, object]));
   const note = (item: object): undefined => {
     const { metadata, status = {} } = item as KubeObject;
-    const { installation, holding = [], conditions = [] } = status as WrittenStatus;
+    const { installation, conditions = [], ...positions } = status as WrittenStatus;
     const object = byUid.get(metadata.uid);
     if (object === undefined || installation !== installationOf(context)) return;
     if (conditions[0]?.observedGeneration !== object.metadata.generation) return;
-    for (const promised of holding.flatMap((index) => readPromise(object).requests[index] ?? []))
-      confirmed.add(promised);
+    const { requests } = readPromise(object);
+    for (const result of ['lost', 'holding'] as const)
+      for (const promised of (positions[result] ?? []).flatMap((index) => requests[index] ?? []))
+        results.set(promised, result);
   };
   const resource = { ...PROMISE_KIND, resource: PROMISE_KIND.plural, namespaced: true };
   const paths = new Set(objects.map(({ metadata }) => collectionPath(resource, metadata.namespace)));
@@ -107,5 +113,5 @@ export async function confirmedRequests(
     if (!isApiError(error, 403)) throw error;
     for (const path of paths) await list(path);
   }
-  return confirmed;
+  return results;
 }

@@ -3,13 +3,14 @@ import {
   OPERATION_NAMES,
   type DeployMode,
   type PlannedEvent,
+  type PluginContext,
   type Pod,
   type Previews,
 } from '@haptic/core/contract';
 import { certificateRows } from '../certs.ts';
 import type { Diagnosis } from '../doctor/diagnosis.ts';
 import { ofEvent } from '../doctor/objects.ts';
-import type { TrafficImpact } from '../extensions.ts';
+import { PROMISE_PROBLEMS, type TrafficImpact } from '../extensions.ts';
 import type { Served } from '../served.ts';
 import { reasonText } from './reasons.ts';
 import { routeChanges, type RouteChange } from './route-changes.ts';
@@ -57,6 +58,17 @@ export function diff(options: DiffOptions): DiffReport {
     pods: podPlans(options),
     files,
   };
+}
+
+/** The same, with the promises that the change would break among the new problems. */
+export async function diffWithPromises(
+  services: Pick<PluginContext, 'tryUse'>,
+  options: DiffOptions,
+  signal: AbortSignal,
+): Promise<DiffReport> {
+  const broken = (await services.tryUse(PROMISE_PROBLEMS)?.ofChange(options.before, options.after, signal)) ?? [];
+  const report = diff(options);
+  return { ...report, newProblems: [...report.newProblems, ...broken] };
 }
 
 function podPlans({ before, after, previews, pods }: DiffOptions): DiffReport['pods'] {
