@@ -82,7 +82,13 @@ function deletions(review?: DeletionReview['review'], meanwhile = (): void => {}
     log,
     async namespace(name) {
       if (name !== 'past') throw new Error('forbidden');
-      return kubeObject('v1', 'Namespace', name, {}, { metadata: { deletionTimestamp: '2030-01-01T00:00:00Z' } });
+      return kubeObject(
+        'v1',
+        'Namespace',
+        name,
+        {},
+        { metadata: { deletionTimestamp: '2030-01-01T00:00:00Z' } },
+      );
     },
     deadlineMs: 240_000,
     clock: { sleep: async () => meanwhile() },

@@ -11,6 +11,7 @@ import { Sample } from '../../agent/src/shapes/sample.ts';
 import { compose } from '../../lib/presets/src/compose.ts';
 import { onceOnlyPreset } from '../../lib/presets/src/index.ts';
 import { compare } from '../../plugins/impact/src/compare.ts';
+import { isAnswer } from '../../plugins/impact/src/effects/differences.ts';
 import { predict, type Impact } from '../../plugins/impact/src/effects/predict.ts';
 import { statementsOf } from '../../plugins/impact/src/effects/statements.ts';
 import { rulesByHost } from '../../plugins/impact/src/sample/rules.ts';
@@ -86,7 +87,7 @@ function predicted({
 }: Impact): ReadonlyMap<string, { readonly least: number; readonly most: number }> {
   const all = new Map<string, { least: number; most: number }>();
   for (const { shape, result, requests, isCertain } of hosts.flatMap(({ effects }) => effects)) {
-    if ('guard' in result) continue;
+    if (!isAnswer(result)) continue;
     const key = `${shape.host} ${'status' in result ? result.status : 'service' in result ? result.service : result.kind}`;
     const { least, most } = all.get(key) ?? { least: 0, most: 0 };
     all.set(key, { least: least + (isCertain ? requests : 0), most: most + requests });

@@ -396,7 +396,7 @@ forEachVersion(({ binary: haproxy }) => {
         site('shop/old', 'old.test', { '/': 'next' }),
         /^warned: the change breaks HAProxyPromise shop\/old/,
       ],
-      'a deletion': [admin({}), /^warned: .*admin/, true],
+      'another class, which takes an object out of the watch': [admin({}), /^denied: .*admin/, true],
       'a Secret': [secret('tls', {}, { ...inShop, type: 'kubernetes.io/tls' }), /^admitted$/, true],
       endpoints: [slice('web', [], 80, inShop), /^admitted$/],
       'a changed promise': [

@@ -56,6 +56,7 @@ const PATHS = [
   '/static/ID.js',
   '//cart/./items',
   '/c%61rt',
+  '/cart;ID',
 ];
 const IDS = ['7', '42', '4711', '123e4567-e89b-12d3-a456-426614174000', 'deadbeef01', 'Zm9vYmFy_Q'];
 const HEADERS = [

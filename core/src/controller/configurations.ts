@@ -159,7 +159,9 @@ export class Configurations {
     this.#filling = [newest.watching, next.watching];
     this.#stopUnused(this.serving);
     const filled = (signal: AbortSignal) =>
-      former ? awaitFormerObjects(this.#context, next.watching, newest.watching, signal) : next.watching.synced();
+      former
+        ? awaitFormerObjects(this.#context, next.watching, newest.watching, signal)
+        : next.watching.synced();
     jobs.start('load', {
       signal: state.stopping,
       run: (signal) => withDeadline(filled, { ms: Infinity, signal, clock }),
@@ -259,7 +261,8 @@ export class Configurations {
     trial.stale = 0;
     trial.since = undefined;
     this.#report('config', error, trial.config.version);
-    if (!(error instanceof Refused)) return { config: backoff(++this.#failures.config, standsInFor && RESUME_PAUSES) };
+    if (!(error instanceof Refused))
+      return { config: backoff(++this.#failures.config, standsInFor && RESUME_PAUSES) };
     // Retry with back-off if a validator refused the configuration, since it may answer differently later. Otherwise await a change.
     const isVerdict = error instanceof ConfigRefusal && error.reason !== 'ConfigInvalid';
     return isVerdict ? { config: backoff(++trial.refusals, REFUSED_PAUSES) } : {};

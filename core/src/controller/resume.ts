@@ -58,7 +58,11 @@ export async function awaitFormerObjects(
 }
 
 /** Resolves when the time of the former configuration is up: the new one has passed the same validation. @throws Cancelled */
-export async function outrunFormer(context: LoopContext, newer: LoadedConfig, signal: AbortSignal): Promise<void> {
+export async function outrunFormer(
+  context: LoopContext,
+  newer: LoadedConfig,
+  signal: AbortSignal,
+): Promise<void> {
   const { clock, state, log } = context;
   const options = { ...context, contents: state.contents };
   const call = { signal, caller: 'load-gate' } as const;

@@ -16,7 +16,11 @@ interface Start {
   readonly plugins?: ControllerOptions['plugins'];
 }
 
-function start(state: Map<string, string>, template: string, { refuses = true, judge, prepare, plugins = [] }: Start = {}) {
+function start(
+  state: Map<string, string>,
+  template: string,
+  { refuses = true, judge, prepare, plugins = [] }: Start = {},
+) {
   const plugin = definePlugin({
     name: 'review',
     apiVersion: 1,
@@ -39,7 +43,8 @@ function start(state: Map<string, string>, template: string, { refuses = true, j
       harness.judge = judge;
       prepare?.(harness);
     },
-    (options, engine) => composeController({ ...options, plugins: [...options.plugins, { plugin }, ...plugins] }, engine),
+    (options, engine) =>
+      composeController({ ...options, plugins: [...options.plugins, { plugin }, ...plugins] }, engine),
   );
 }
 
@@ -111,7 +116,6 @@ test('the new config starts if validators refuse the former one by now', async (
   expect(await story(harness)).toEqual(['accepted new']);
 });
 
-
 /** A validator that gives each template this treatment. */
 const judging =
   (of: Readonly<Record<string, (signal: AbortSignal) => Promise<unknown>>>): Harness['judge'] =>
@@ -162,7 +166,9 @@ test.for([9_000, 14_000, 200_000])('checks of %i ms do not let the refused confi
 test.for([4_000, 10_000, 11_000, 12_000, 17_000, 135_000])(
   'a validator that is away for %i ms does not let the refused config through',
   async (ms) => {
-    await using harness = await start(await afterRefusal(), 'new', { judge: judging({ old: away, new: away }) });
+    await using harness = await start(await afterRefusal(), 'new', {
+      judge: judging({ old: away, new: away }),
+    });
     await pass(harness, ms);
     harness.judge = undefined;
     expect(await pass(harness, 70_000)).toEqual(['accepted old', 'rejected review: no']);
@@ -170,7 +176,10 @@ test.for([4_000, 10_000, 11_000, 12_000, 17_000, 135_000])(
 );
 
 /** Starts where the former config has one more watch, whose objects come by `filled`. */
-async function withOtherWatch(filled: (signal: AbortSignal) => Promise<unknown>, othersMs = 0): Promise<Harness> {
+async function withOtherWatch(
+  filled: (signal: AbortSignal) => Promise<unknown>,
+  othersMs = 0,
+): Promise<Harness> {
   const state = await afterRefusal();
   state.set(NAME, state.get(NAME)!.replace('"slices":', '"more":'));
   return await start(state, 'new', {

@@ -12,7 +12,11 @@ const Document = z.strictObject({
       digests: z.array(z.string()),
       /** The sources that went on serving. One without `spec` is the same in both configurations. */
       serving: z.array(
-        z.strictObject({ kind: z.enum(['library', 'config']), name: z.string(), spec: z.unknown().optional() }),
+        z.strictObject({
+          kind: z.enum(['library', 'config']),
+          name: z.string(),
+          spec: z.unknown().optional(),
+        }),
       ),
     })
     .optional(),

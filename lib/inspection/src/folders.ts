@@ -39,7 +39,11 @@ export async function diffFolders(
     { set: await configOf(next, run), objects: next, before, haproxyVersion },
     run,
   );
-  return await diffWithPromises(old.host, { before, after, previews: old.host.use(PREVIEWS), pods: [], text }, run.signal);
+  return await diffWithPromises(
+    old.host,
+    { before, after, previews: old.host.use(PREVIEWS), pods: [], text },
+    run.signal,
+  );
 }
 
 export function openFolders(

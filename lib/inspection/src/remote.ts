@@ -42,6 +42,10 @@ export class Remote implements AsyncDisposable {
         throw new Error(`${this.name} gave no answer: ${printable(error.message)}`);
       });
       if (status === 200) return body as Answer;
+      if (status === 404 && name.startsWith('/impact/'))
+        throw new Refused(
+          `${this.name} does not answer this: its plugin "impact" or its debug pages are off`,
+        );
       if (status === 404)
         throw new Refused(
           `${this.name} does not answer questions: it is of an earlier release, or its debug pages are off`,

@@ -55,7 +55,10 @@ export class Deletions {
     try {
       return 'deletionTimestamp' in ((await this.#options.namespace(name, signal))?.metadata ?? {});
     } catch (error) {
-      this.#options.log.warn({ err: error, namespace: name }, 'cannot tell whether a namespace is being deleted');
+      this.#options.log.warn(
+        { err: error, namespace: name },
+        'cannot tell whether a namespace is being deleted',
+      );
       return false;
     }
   }

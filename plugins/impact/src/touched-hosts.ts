@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { chunksOf, rowChunksOf, type Backend, type Chunks } from '@haptic/core/contract';
+import { chunksOf, rowChunksOf, type Backend, type Chunks, type RenderPlan } from '@haptic/core/contract';
 import type { Served } from '@haptic/inspect/why';
 import { coveringKeys, type Table } from '@haptic/routing';
 
@@ -29,9 +29,30 @@ function* touchedKeys(before: Served, after: Served): Generator<string> {
   const backends = changedBackends(before, after);
   if (backends.has(after.lookup('default-backend', '_404')?.value ?? '')) return yield '*';
   for (const map of BY_HOST) yield* changedEntries(before, after, map).map(hostKeyIn);
+  yield* changedServerNames(before.plan, after.plan);
   const tables = changedTables(before, after);
   if (backends.size > 0) tables.push(...after.tables.filter((table) => usesOneOf(table, backends)));
   for (const { name } of tables) yield hostKeyIn(name);
+}
+
+/** The names that get another certificate. The first one of a list serves all names without their own. */
+function* changedServerNames(before: RenderPlan, after: RenderPlan): Generator<string> {
+  const [had, has] = unshared(rowChunksOf(before, 'certificates'), rowChunksOf(after, 'certificates'));
+  const former = new Map(had);
+  const renewed = new Set(
+    has.flatMap(([path, now]) => (former.has(path) && !isDeepStrictEqual(former.get(path), now) ? path : [])),
+  );
+  for (const [path, next] of Object.entries(after.crtLists)) {
+    const old = before.crtLists[path];
+    if (old === undefined || (old.digest === next.digest && renewed.size === 0)) continue;
+    const [oldLines, lines] = [chunksOf(old, 'lines'), chunksOf(next, 'lines')];
+    const [first, formerFirst] = [lines, oldLines].map((chunks) => chunks[0]?.[0]?.certificate ?? '');
+    if (first !== formerFirst || renewed.has(first!)) return yield '*';
+    const pairs = Map.groupBy(unshared(oldLines, lines).flat(), (line) => JSON.stringify(line));
+    const changed = [...pairs.values()].filter(({ length }) => length % 2 === 1).flat();
+    if (renewed.size > 0) changed.push(...next.lines.filter(({ certificate }) => renewed.has(certificate)));
+    for (const { sni } of changed) yield* sni.length > 0 ? sni.map((name) => name.replace(/^!/, '')) : ['*'];
+  }
 }
 
 /** A render between the two, such as that of another proposal, leaves equal tables that are not shared. */

@@ -91,6 +91,10 @@ async function preview(context: PluginContext, subject: Subject, asked: unknown)
   const before = servedOf(context, await previews.render(base, [], signal));
   const after = servedOf(context, await previews.render(base, proposalsOf(objects, base.view), signal));
   const traffic = await context.tryUse(TRAFFIC_IMPACT)?.(before, after, signal);
-  const report = await diffWithPromises(context, { before, after, previews, pods: live?.pods ?? [], text }, signal);
+  const report = await diffWithPromises(
+    context,
+    { before, after, previews, pods: live?.pods ?? [], text },
+    signal,
+  );
   return { ...report, ...(traffic && { traffic }) };
 }

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { haproxyBinary } from '../../../tools/haproxy/index.ts';
 import { helmBinary } from '../../../tools/kube/index.ts';
 import { currentMinor, forEachCluster } from '../../cluster/index.ts';
-import { place, start } from '../../e2e/haptic-process.ts';
+import { jsonLines, place, start, type LogLine } from '../../e2e/haptic-process.ts';
 import { promise } from '../../impact/promise-site.ts';
 import { command } from '../../inspect/shop.ts';
 import { WebhookPlace } from '../../kube/admission/webhook.ts';
@@ -165,6 +165,23 @@ forEachCluster(
       const breach = `the configuration breaks ${named}: GET http://shop.test/cart: expected Service web, found status 403`;
       const refusal = new RegExp(`^1: .*refused live: promise: ${breach}`, 's');
       expect(await preflight()).toMatch(refusal);
+      // Without nodes it stays pending. `diff` reads the names of the release from it.
+      const { template } = release.one('Deployment', `${name}-controller`).spec as {
+        template: { metadata: object };
+      };
+      await installation.apply({
+        apiVersion: 'v1',
+        kind: 'Pod',
+        ...template,
+        metadata: { ...template.metadata, name },
+      });
+      const diff = await command(
+        'diff',
+        ...flags.filter((flag) => !flag.startsWith('--release')),
+        haproxy,
+        `--kubeconfig=${installation.kubeconfig}`,
+      );
+      expect(diff.out + diff.err).toMatch(/PromiseBroken.*cart: expected Service web, found status 403/s);
 
       const patch = (spec: object) =>
         installation.kubectlRun(['patch', `htplcfg/${name}`, '--type=merge', '-p', JSON.stringify({ spec })]);
@@ -210,7 +227,8 @@ forEachCluster(
 
       controller = await run();
       const doctor = async (): Promise<string> => {
-        const page = controller.log().find(({ msg }) => msg === 'answers probes')?.['port'];
+        const lines = jsonLines(() => controller.stdout())() as readonly LogLine[];
+        const page = lines.find(({ msg }) => msg === 'answers probes')?.['port'];
         return page ? (await command('doctor', `--controller=http://127.0.0.1:${Number(page)}`)).out : '';
       };
       await expect.poll(doctor, POLL).toMatch(/PromiseBroken.*cart: expected Service web, found status 403/s);

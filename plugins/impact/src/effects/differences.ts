@@ -12,7 +12,14 @@ export type Result =
       readonly guard: string;
       readonly guards: GuardKind;
     }
+  /** The client gets a certificate for another name, or the same status with another `Location`. */
+  | { readonly kind: 'certificate' }
+  | { readonly kind: 'location' }
   | { readonly kind: 'unknown' };
+
+/** Whether a result replaces the status or Service. The others may come on top of such a one. */
+export const isAnswer = ({ kind }: Result): boolean =>
+  ['status', 'service', 'closed', 'unknown'].includes(kind);
 
 export interface Difference {
   readonly result: Result;
@@ -36,10 +43,29 @@ const reachesService = ({ endings }: Outcome): boolean =>
 
 /** How one request fares after a change. Empty if it fares the same. */
 export function differencesOf(before: Outcome, after: Outcome): readonly Difference[] {
+  const answers = ofAnswers(before, after);
   return [
-    ...ofAnswers(before, after),
+    ...answers,
+    ...(answers.length === 0 ? ofLocations(before, after) : []),
+    ...(answers.some(({ tone }) => tone === 'harm') ? [] : ofCertificates(before, after)),
     ...(reachesService(before) && reachesService(after) ? ofGuards(before, after) : []),
   ];
+}
+
+function ofCertificates(before: Outcome, after: Outcome): readonly Difference[] {
+  if (before.isCertificateWrong || !after.isCertificateWrong) return [];
+  const works = before.endings.some((ending) => !fails(resultOf(ending)));
+  return works || reachesService(before)
+    ? [{ result: { kind: 'certificate' }, part: 1, tone: works ? 'harm' : 'change' }]
+    : [];
+}
+
+function ofLocations(before: Outcome, after: Outcome): readonly Difference[] {
+  const moved = after.endings.filter(
+    ({ location }) => location !== undefined && !before.endings.some((one) => one.location === location),
+  );
+  const part = moved.reduce((sum, { percent }) => sum + percent / 100, 0);
+  return part > 0 ? [{ result: { kind: 'location' }, part, tone: 'change' }] : [];
 }
 
 function ofAnswers(before: Outcome, after: Outcome): readonly Difference[] {

@@ -3,7 +3,7 @@ import { perObject } from '@haptic/collections';
 import { Regexes, type Outcome, type Served } from '@haptic/inspect/why';
 import { coveringKeys, guardsOf, servedRoute, type Route } from '@haptic/routing';
 import type { Comparison } from '../compare.ts';
-import { rulesOf } from '../sample/rules.ts';
+import { rulesOf, segmentsOf } from '../sample/rules.ts';
 import { differencesOf, type Difference, type Result } from './differences.ts';
 import { judgesIds, likenessOf, plainRequest, requestsOf, walkRequest, type HostRoutes } from './requests.ts';
 import { ruleText } from './wording.ts';
@@ -57,6 +57,8 @@ function routesAt(served: Served, listener: string, host: string): readonly Rout
 interface Site extends HostRoutes {
   readonly label: string;
   readonly namespaces: readonly string[];
+  /** Whether the change may alter which paths with several readings get 400. */
+  readonly altersReadings: () => boolean;
   /** The outcomes before and after, by `likenessOf`. */
   readonly walked: Map<string, readonly [Outcome, Outcome]>;
 }
@@ -74,7 +76,29 @@ function siteOf({ before, after }: Comparison, listener: string, host: string): 
   const picky = routes.filter(
     (route) => judgesIds(route) && had!.has(contentOf(route)) !== has!.has(contentOf(route)),
   );
-  return { routes, picky, named: rulesOf(old), label, namespaces, walked: new Map() };
+  let alters: boolean | undefined;
+  const altersReadings = () =>
+    (alters ??= before.input.config !== after.input.config || touchesGuards(old, next));
+  return { routes, picky, named: rulesOf(old), label, namespaces, altersReadings, walked: new Map() };
+}
+
+/** Whether a route with features comes, goes or changes, or another that may hide a part of such a route. */
+function touchesGuards(old: readonly Route[], next: readonly Route[]): boolean {
+  const keyOf = (route: Route): string =>
+    JSON.stringify([route.host, route.path, route.conditions, route.origin.object.namespace, route.features]);
+  const [had, has] = [old, next].map((side) => new Set(side.map(keyOf)));
+  const routes = [...old, ...next];
+  const featured = routes.filter(({ features }) => features !== undefined);
+  const mayHide = (one: Route, other: Route): boolean =>
+    [one, other].some(({ path }) => path.kind === 'regex') ||
+    servedRoute(one).host !== servedRoute(other).host ||
+    segmentsOf(one)
+      .join('/')
+      .toLowerCase()
+      .startsWith(segmentsOf(other).join('/').toLowerCase().replace(/\/$/, ''));
+  return routes.some(
+    (one) => had!.has(keyOf(one)) !== has!.has(keyOf(one)) && featured.some((other) => mayHide(one, other)),
+  );
 }
 
 const contentOf = perObject(({ path, conditions, targets, features }: Route) =>
@@ -164,7 +188,8 @@ function effectsOf(
   const mayBeRefused =
     shape.isAmbiguous === true &&
     site.routes.some(({ features }) => features && guardsOf(features).length > 0);
-  let isKnown = isWhole && !mayBeRefused;
+  let isKnown = isWhole;
+  let isMoved = false;
   let from: string | undefined;
   const found = requests.flatMap((request) => {
     const likeness = likenessOf(shape, request, site);
@@ -174,6 +199,7 @@ function effectsOf(
     ];
     if (likeness !== undefined) site.walked.set(likeness, [old, next]);
     isKnown &&= old.cannotTell === undefined && next.cannotTell === undefined;
+    isMoved ||= old.object?.namespace !== next.object?.namespace;
     from ??= old.object?.namespace;
     const about = {
       from: old.object?.namespace,
@@ -182,11 +208,12 @@ function effectsOf(
     };
     return differencesOf(old, next).map((difference) => ({ ...difference, ...about }));
   });
-  if (found.length === 0) return isKnown ? [] : [{ ...unknown(shape), from }];
+  const mayDiffer = !isKnown || (mayBeRefused && (isMoved || site.altersReadings()));
+  if (found.length === 0) return mayDiffer ? [{ ...unknown(shape), from }] : [];
   const byResult = Map.groupBy(found, ({ result }) => JSON.stringify(result));
   const effects = Array.from(byResult.values(), (alike) => {
     const { part: _, ...first } = alike[0]!;
-    const isCertain = isKnown && alike.length === requests.length;
+    const isCertain = isKnown && !mayBeRefused && alike.length === requests.length;
     const parts = alike.map(({ part }) => part);
     return {
       ...first,

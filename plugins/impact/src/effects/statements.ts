@@ -1,4 +1,5 @@
 import type { TrafficStatement } from '@haptic/inspect';
+import { isAnswer } from './differences.ts';
 import type { Effect, HostImpact, Impact } from './predict.ts';
 import { hostText, percentText, resultText, spanText } from './wording.ts';
 
@@ -80,7 +81,7 @@ function ofHost(
 function sumOnce(effects: readonly Effect[]): number {
   const byShape = Map.groupBy(effects, ({ shape }) => shape);
   const once = (own: readonly Effect[]): number =>
-    Math.max(sum(own.filter(({ result }) => !('guard' in result))), ...own.map(({ requests }) => requests));
+    Math.max(sum(own.filter(({ result }) => isAnswer(result))), ...own.map(({ requests }) => requests));
   return byShape.values().reduce((total, own) => total + once(own), 0);
 }
 

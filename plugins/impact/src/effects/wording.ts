@@ -19,6 +19,8 @@ export function resultText(result: Result): string {
   if (result.kind === 'status') return `get ${result.status}`;
   if (result.kind === 'service') return `go to the Service ${result.service}`;
   if (result.kind === 'closed') return 'get no answer';
+  if (result.kind === 'certificate') return 'get a certificate for another name, which clients refuse';
+  if (result.kind === 'location') return 'be redirected elsewhere';
   if (result.kind === 'unknown') return 'be answered differently';
   if (result.kind === 'reguarded') return `meet other settings of ${result.guard}`;
   return `${result.kind === 'unguarded' ? 'no longer ' : ''}${GUARDS[result.guards]} (${result.guard})`;

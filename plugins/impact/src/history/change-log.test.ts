@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { MergedConfig } from '@haptic/core/contract';
-import { ChangeLog, LIMITS, type LoggedChange } from './change-log.ts';
+import { ChangeLog, LIMITS, type LoggedChange, withoutFollowers } from './change-log.ts';
 
 const ofBytes = (bytes: number): LoggedChange['objects'] => {
   const before = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'a' }, text: 'x'.repeat(bytes) };
@@ -21,4 +21,17 @@ it.each([
   for (let at = 1; at <= added; at++) log.add({ at, hosts: new Set(), ...change });
   expect(log.changes).toHaveLength(kept);
   expect(log.since).toBe(added - kept);
+});
+
+it.each([
+  ['Ingress updated, Secret deleted, ConfigMap created', 'Ingress'],
+  ['Ingress updated, Secret updated', 'Ingress Secret'],
+  ['Secret deleted', 'Secret'],
+])('of %s, the history names %s', (changes, named) => {
+  const objects = changes.split(', ').map((text) => {
+    const [kind = '', verb] = text.split(' ');
+    const before = verb === 'created' ? undefined : { apiVersion: 'v1', kind, metadata: { name: 'a' } };
+    return { watch: kind, kind, namespace: 'shop', name: 'a', before, isDeleted: verb === 'deleted' };
+  });
+  expect(withoutFollowers(objects).map(({ kind }) => kind)).toEqual(named.split(' '));
 });

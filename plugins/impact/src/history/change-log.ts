@@ -2,6 +2,8 @@ import type { DroppedContent, KubeObject, MergedConfig, StoreView } from '@hapti
 import { sameContent } from '@haptic/core/tools';
 import { readEndpointSlice } from '@haptic/routing';
 
+const NAMED_KINDS = new Set(['Secret', 'ConfigMap']);
+
 export const LIMITS = { changes: 2_000, bytes: 8 * 1024 * 1024, configs: 3 };
 /** A change that touches more hosts counts as one of all. */
 const MOST_HOSTS = 100;
@@ -81,6 +83,12 @@ export function objectChanges(before: StoreView, after: StoreView): readonly Obj
           : { watch, kind, namespace, name, before: from, isDeleted: to === undefined };
       });
     });
+}
+
+/** Most Secrets and ConfigMaps are watched only while an object names them, so they seem to come and go with it. */
+export function withoutFollowers(objects: readonly ObjectChange[]): readonly ObjectChange[] {
+  if (objects.every(({ kind }) => NAMED_KINDS.has(kind))) return objects;
+  return objects.filter(({ kind, before, isDeleted }) => !NAMED_KINDS.has(kind) || (before && !isDeleted));
 }
 
 /** Pods come and go all the time. Only the first and the last ready one of a slice alter an answer. */

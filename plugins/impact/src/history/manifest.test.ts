@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { manifestOf } from './manifest.ts';
 
 const of = (spec: object, kind = 'HTTPRoute') =>
@@ -11,6 +12,10 @@ it.each([
 ])('redacts %j, and says so', (spec) => {
   expect(of(spec)).toMatch(/^# .*redacted/);
   expect(of(spec)).not.toContain('s3cr3t');
+});
+
+it.each(['yes', 'no', 'on', 'off', 'y', '0755', '1_000', '12:30'])('kubectl reads %s as a text', (value) => {
+  expect(parse(of({ value })!, { version: '1.1' })).toMatchObject({ spec: { value } });
 });
 
 it('has what a user wrote, and no Secret', () => {

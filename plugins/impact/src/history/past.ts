@@ -12,7 +12,7 @@ import {
 import { servedOf, type PastChange, type PastState } from '@haptic/inspect';
 import { outcomeOf, type HttpRequest, type Outcome, Served } from '@haptic/inspect/why';
 import { coveringKeys } from '@haptic/routing';
-import type { FormerConfig, LoggedChange, ObjectChange } from './change-log.ts';
+import { withoutFollowers, type FormerConfig, type LoggedChange, type ObjectChange } from './change-log.ts';
 import { manifestOf } from './manifest.ts';
 import type { Recorded } from './recorder.ts';
 
@@ -135,7 +135,7 @@ function outcomeIn(served: Served, request: HttpRequest): Outcome {
   }
 }
 
-function answerText({ endings, guards }: Outcome): string {
+function answerText({ endings, guards, isCertificateWrong }: Outcome): string {
   const answers = endings.map(({ percent, status, service, location, text }) => {
     const answer =
       status === undefined
@@ -147,11 +147,13 @@ function answerText({ endings, guards }: Outcome): string {
   });
   return (
     answers.join(', ') +
-    (guards.length > 0 ? `, guarded by ${guards.map(({ name }) => name).join(', ')}` : '')
+    (guards.length > 0 ? `, guarded by ${guards.map(({ name }) => name).join(', ')}` : '') +
+    (isCertificateWrong ? ', with a certificate for another name' : '')
   );
 }
 
-function describe({ at, objects, former }: LoggedChange, before: Outcome, after: Outcome): PastChange {
+function describe({ at, former, ...change }: LoggedChange, before: Outcome, after: Outcome): PastChange {
+  const objects = withoutFollowers(change.objects);
   const onWay = objects.filter((object) => [before, after].some((outcome) => isOnWay(object, outcome)));
   // Two watches may hold the same object.
   const named = [

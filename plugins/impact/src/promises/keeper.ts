@@ -85,7 +85,11 @@ export class Keeper implements Promises {
     this.#losses.update(objects, (one) => monitor.resultOf(one));
     const installation = installationOf(this.#context);
     this.statuses = objects.map((object) =>
-      statusOf(object, (one) => monitor.resultOf(one), { config: render.input.config, installation, lost: this.#losses.positionsIn(object) }),
+      statusOf(object, (one) => monitor.resultOf(one), {
+        config: render.input.config,
+        installation,
+        lost: this.#losses.positionsIn(object),
+      }),
     );
     return true;
   }

@@ -59,7 +59,9 @@ export class Losses {
   /** The positions of the lost requests of a promise. */
   positionsIn(object: KubeObject): readonly number[] {
     const known = this.#known.get(describeRef(refOf(object)));
-    return readPromise(object).requests.flatMap((one, index) => (known?.requests.get(idOf(one)) ? index : []));
+    return readPromise(object).requests.flatMap((one, index) =>
+      known?.requests.get(idOf(one)) ? index : [],
+    );
   }
 
   /** Goes on from what the former leader has written. */

@@ -41,7 +41,11 @@ function conditionOf(object: KubeObject, resultOf: (promised: Promised) => Resul
 export function statusOf(
   object: KubeObject,
   resultOf: (promised: Promised) => Result | undefined,
-  { config, installation, lost }: { readonly config: MergedConfig; readonly installation: string; readonly lost: readonly number[] },
+  {
+    config,
+    installation,
+    lost,
+  }: { readonly config: MergedConfig; readonly installation: string; readonly lost: readonly number[] },
 ): PluginStatus {
   const found = conditionOf(object, resultOf);
   const overridden = isOverridden(config, object) ? "; the operator's config overrides this promise" : '';

@@ -66,7 +66,8 @@ export async function diffWithPromises(
   options: DiffOptions,
   signal: AbortSignal,
 ): Promise<DiffReport> {
-  const broken = (await services.tryUse(PROMISE_PROBLEMS)?.ofChange(options.before, options.after, signal)) ?? [];
+  const broken =
+    (await services.tryUse(PROMISE_PROBLEMS)?.ofChange(options.before, options.after, signal)) ?? [];
   const report = diff(options);
   return { ...report, newProblems: [...report.newProblems, ...broken] };
 }

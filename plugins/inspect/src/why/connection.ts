@@ -29,7 +29,7 @@ export function connection(
     (crtList === undefined || isDropped(trace, portKey))
   )
     return closed('no route of this port takes the connection');
-  if (crtList !== undefined && !trace.isQuiet) handshake(trace, crtList);
+  if (crtList !== undefined) handshake(trace, crtList);
   if (source?.needsClientCertificate)
     trace.doubts.add('the handshake fails without a valid client certificate');
   return undefined;

@@ -19,6 +19,8 @@ export interface Outcome {
   readonly route: Route | undefined;
   /** The object of the route. */
   readonly object: ObjectRef | undefined;
+  /** The client gets a certificate that lacks the server name. The other fields are about one that goes on. */
+  readonly isCertificateWrong?: boolean;
   /** Why the walk cannot tell the route. The other fields are then a guess. */
   readonly cannotTell: string | undefined;
   /** All reasons why HAProxy may answer differently, such as a guard or a snippet of the operator. */
@@ -51,6 +53,7 @@ export function outcomeOf(served: Served, request: HttpRequest, options: Outcome
     guards: route === undefined ? [] : [...hostGuards(trace, route), ...routeGuards(route)],
     route,
     object: route?.origin.object,
+    isCertificateWrong: trace.isCertificateWrong,
     cannotTell: trace.routeDoubt,
     doubts: [...trace.doubts, ...doubtsOf(served)],
   };

@@ -16,15 +16,16 @@ export function handshake(trace: Trace, list: string): void {
   if (certificate === undefined) return;
   trace.certificate = certificate;
   const { secret, serial, expires, names } = certificate;
+  trace.isCertificateWrong = sni !== '' && !names.includes(sni) && !names.includes(wildcardOf(sni));
+  if (trace.isQuiet) return;
   trace.steps.push({
     name: 'tls',
     text: `${sni || 'a client without a server name'} gets the certificate ${serial}, valid until ${expires.slice(0, 10)}`,
     object: secret && served.describe(secret),
     place: `${filePath('crt-list', list)}:${index + 1}`,
   });
-  if (sni !== '' && !names.includes(sni) && !names.includes(wildcardOf(sni))) {
+  if (trace.isCertificateWrong)
     trace.hints.push(`clients refuse the certificate, which is not for ${sni}: name a Secret for this host`);
-  }
 }
 
 /** The answer 421 (Misdirected Request) if the SNI name and the Host header belong to different listeners; else undefined. */

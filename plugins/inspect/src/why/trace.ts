@@ -54,6 +54,8 @@ export class Trace {
   /** The Kubernetes objects involved in routing the request, whose problems may explain the response. */
   readonly objects: ObjectRef[] = [];
   certificate: Certificate | undefined;
+  /** The certificate lacks the server name. */
+  isCertificateWrong = false;
   route: Route | undefined;
   /** Why the walk may have found the wrong route. */
   routeDoubt: string | undefined;
