@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
@@ -12,6 +15,14 @@ import { command } from '../inspect/shop.ts';
 import { leanCommand } from '../program/index.ts';
 import { asYaml, ingress, service } from '../support/objects.ts';
 import { promise } from './promise-site.ts';
+
+test('haptic promises suggest says that the plugin may be off', async () => {
+  await using server = createServer((_request, response) => response.writeHead(404).end('{}'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const { err } = await command('promises', 'suggest', `--controller=http://127.0.0.1:${port}`);
+  expect(err).toContain('its plugin "impact"');
+});
 
 forEachVersion(({ binary }) => {
   test('haptic validate keeps the promises that haptic promises suggest has written', async () => {
@@ -73,7 +84,11 @@ forEachVersion(({ binary }) => {
     await writeFile(join(resources, 'promise.yaml'), asYaml([promised]));
     const run = await up({ haproxy: binary, resources: [resources], port: await freePort() });
     const suggested = async (): Promise<string> => {
-      await rawRequest(run.port, 'DELETE /cart/17 HTTP/1.1\r\nhost: web.test\r\nconnection: close\r\n\r\n');
+      for (const method of ['UNUSUAL', 'DELETE'])
+        await rawRequest(
+          run.port,
+          `${method} /cart/17 HTTP/1.1\r\nhost: web.test\r\nconnection: close\r\n\r\n`,
+        );
       const [node, ...program] = leanCommand;
       const options = {
         env: { ...run.env, KUBECONFIG: '/dev/null' },
@@ -87,6 +102,7 @@ forEachVersion(({ binary }) => {
     await expect
       .poll(suggested, { timeout: 60_000, interval: 1_000 })
       .toContain('{"url":"http://web.test/cart","method":"DELETE","expect":{"service":"web"}}');
+    expect(await suggested()).not.toContain('OTHER');
 
     const controller = `--controller=${String(run.events().find(({ event }) => event === 'serving')!['page'])}`;
     const ask = async (name: string, ...args: string[]) => (await command(name, controller, ...args)).out;

@@ -1,5 +1,6 @@
 import { MAIN_CONFIG, VALIDATOR_BINARY, type KubeObject } from '@haptic/core/contract';
 import { PROMISES } from '@haptic/impact/promises';
+import { PROMISE_PROBLEMS } from '@haptic/inspect';
 import { Regexes, servedOf } from '@haptic/inspect/why';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { promised } from '../../plugins/impact/src/promises/promised.ts';
@@ -253,6 +254,54 @@ forEachVersion(({ binary: haproxy }) => {
       expect(suggested[0]!['spec']).toMatchObject({ requests: { length: 3 } });
       for (const one of suggested) expect(await running.propose(one)).toBe('admitted');
     });
+  });
+
+  test('a URL reaches the listener of its scheme and port, and failures say what to do', async () => {
+    const secure = { port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }] } };
+    const parent = (sectionName: string) => ({
+      hostnames: ['both.test'],
+      parentRefs: [{ name: 'main', sectionName }],
+    });
+    const running = await PromiseSite.start({
+      haproxy,
+      objects: [
+        ...basics,
+        gateway('shop/main', [{ port: 8080 }, secure, { port: 8081 }]),
+        ...['web', 'next', 'auth'].map((name, index) =>
+          route(`shop/${name}`, [to(name)], parent(`l${index}`)),
+        ),
+        site('shop/typo', 'typo.test', { '/': 'wbe' }),
+        promise('shop/both', {
+          'http://both.test:8080/': web,
+          'https://both.test/': { service: 'next' },
+          'http://both.test:8081/': { service: 'auth' },
+          'http://typo.test/': web,
+        }),
+        promise('shop/home', { 'https://shop.test/': web }),
+      ],
+    });
+    const [checked] = await running.controller.host.use(PROMISES).check(running.render, signal);
+    expect(checked!.requests.filter(({ failure, undecided }) => failure ?? undecided)).toEqual([
+      {
+        text: 'GET http://typo.test/',
+        failure: expect.stringMatching(/found status 503; Ingress shop\/typo: .*wbe/),
+      },
+    ]);
+
+    const closes = snippet('http-request deny');
+    expect(await running.configure(closes)).toContain('override: [shop/both, shop/home]');
+    const { host } = running.controller;
+    const served = () =>
+      servedOf({ use: host.use.bind(host), tryUse: host.tryUse.bind(host) }, running.render);
+    const before = served();
+    await running.configure({ ...closes, promises: { override: ['*'] } });
+    await expect.poll(() => served().plan.id, POLL).not.toBe(before.plan.id);
+    const reasons = async () =>
+      (await host.use(PROMISE_PROBLEMS).ofChange(before, served(), signal)).map(({ reason }) => reason);
+    using _spy = vi
+      .spyOn(host.use(VALIDATOR_BINARY).probe!, 'open')
+      .mockRejectedValue(new Error('no HAProxy'));
+    expect(await reasons()).toEqual(['PromisesUnchecked']);
   });
 
   describe('admission', () => {

@@ -1,5 +1,6 @@
 import {
   CONTROLLER,
+  describeRef,
   WORKERS,
   type HookContext,
   type KubeObject,
@@ -15,6 +16,7 @@ import { KUBE } from '@haptic/kube';
 import type { PluginStatus } from '@haptic/publish';
 import { SAMPLE } from '../sample/service.ts';
 import { AdmittedChanges } from './admitted.ts';
+import { shortList } from './breaches.ts';
 import { Checker, waysOf } from './checker.ts';
 import { objectsIn, WATCH } from './kind.ts';
 import { Losses } from './losses.ts';
@@ -26,6 +28,14 @@ import { reviewProposal } from './review-proposal.ts';
 import type { CheckedPromise, Promises } from './service.ts';
 import { installationOf, statusOf, TOO_MANY, writtenResults } from './status.ts';
 import { suggest } from './suggest.ts';
+import type { Walked } from './walk.ts';
+
+/** In CI a request often fails because the folder lacks a Secret or a Service. */
+function problemsOn({ plan }: Served, way: Walked | undefined): string {
+  const object = way && describeRef(way.route.origin.object);
+  const own = plan.events.filter((event) => describeRef(event.object) === object);
+  return own.length === 0 ? '' : `; ${object}: ${shortList(own.map(({ message }) => message)).join('; ')}`;
+}
 
 /** All work on promises. It is loaded when the first one exists. */
 export class Keeper implements Promises {
@@ -127,7 +137,7 @@ export class Keeper implements Promises {
         if (result.state === 'Holds') return { text };
         return result.state === 'Undecided'
           ? { text, undecided: result.message }
-          : { text, failure: result.message };
+          : { text, failure: result.message + problemsOn(served, ways.get(promised)) };
       });
       return { object, requests: problem === undefined ? checked : [{ text: 'spec', failure: problem }] };
     });

@@ -26,6 +26,9 @@ const judge = 'promise';
 /** The longest delay of a new configuration. */
 const CONFIG_REVIEW_MS = 60_000;
 
+/** The most entries of the override that a refusal proposes. */
+const MOST_NAMED = 10;
+
 type Failure = Pick<Breach, 'promised' | 'result'>;
 
 /** The requests for which a configuration was refused. The load gate tries it again and again, and they are enough for that. */
@@ -73,8 +76,11 @@ export async function reviewConfig(
 
 function report(failures: readonly Failure[], binding: readonly Failure[], findings: ReviewCollector): void {
   if (binding.length > 0) {
-    const { namespace, name } = binding[0]!.promised.object.metadata;
-    const way = `to apply it all the same, list the promises in the config: promises: { override: [${namespace}/${name}] }`;
+    const owners = binding.map(({ promised }) => promised.object.metadata);
+    const names = [...new Set(owners.map(({ namespace, name }) => `${namespace}/${name}`))];
+    const namespaces = [...new Set(owners.map(({ namespace }) => `${namespace}/*`))];
+    const listed = [names, namespaces].find(({ length }) => length <= MOST_NAMED) ?? ["'*'"];
+    const way = `to apply it all the same, list the promises in the config: promises: { override: [${listed.join(', ')}] }`;
     for (const message of [...shortList(binding.map(describe)), way])
       findings.add({ judge, severity: 'error', message });
   }

@@ -45,7 +45,11 @@ export async function suggest(
     const seen = Map.groupBy(await options.trafficOf(namespace), ({ host }) => host);
     for (const [host, ofHost] of [...ofRoutes].toSorted(([a], [b]) => compareText(a, b))) {
       const asked = [
-        ...(seen.get(host) ?? []).slice(0, MOST_SEEN).map((one) => askedOfSeen(served, ofHost, one)),
+        // The sample has one name for all unusual methods.
+        ...(seen.get(host) ?? [])
+          .filter(({ method }) => method !== 'OTHER')
+          .slice(0, MOST_SEEN)
+          .map((one) => askedOfSeen(served, ofHost, one)),
         ...ofHost.flatMap((route) => askedOfRoute(served, host, route)),
       ];
       const { apiVersion, kind } = PROMISE_KIND;

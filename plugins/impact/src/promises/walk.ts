@@ -55,14 +55,25 @@ export function walk(
   const own = tablesOf(live, host).filter(({ namespaces }) => namespaces.includes(namespace));
   const served = withEndpoints(live);
   // DNS chooses among the listeners of one port, so those of the namespace count.
-  for (const listener of new Set(own.map(({ routes }) => routes[0]!.route.listener.portKey))) {
-    const source = served.ports.find(({ portKey }) => portKey === listener);
-    if (source !== undefined && !source.numbers.includes(request.port)) continue;
+  const listeners = [...new Set(own.map(({ routes }) => routes[0]!.route.listener.portKey))];
+  const numbersOf = (key: string) => served.ports.find(({ portKey }) => portKey === key)?.numbers;
+  const onPort = listeners.filter((key) => numbersOf(key)?.includes(request.port) ?? true);
+  // Any port may be forwarded to a listener of the settings, but an unusual one means the Gateway that has it.
+  if (![80, 443].includes(request.port)) onPort.sort((a, b) => Number(!numbersOf(a)) - Number(!numbersOf(b)));
+  let plainOnly: Walked | undefined;
+  for (const listener of onPort) {
     const outcome = outcomeAt(served, { ...request, listener }, regexes);
-    if (outcome?.route?.origin.object.namespace === namespace) return walked(served, outcome, outcome.route);
+    if (outcome?.route?.origin.object.namespace !== namespace) continue;
+    const way = walked(served, outcome, outcome.route);
+    // A Gateway's port for http may share its routes with the TLS listener of Ingresses, where they answer 404.
+    if (request.scheme === 'http' || !isPlainOnly(outcome.route)) return way;
+    plainOnly ??= way;
   }
-  return undefined;
+  return plainOnly;
 }
+
+const isPlainOnly = (route: Route): boolean =>
+  factsOf(route).features.some(({ name }) => name === 'plainOnly');
 
 function outcomeAt(served: Served, request: HttpRequest, regexes: Regexes): Outcome | undefined {
   const attempt = (asked: HttpRequest, isSignedIn: boolean): Outcome | undefined => {
