@@ -155,6 +155,11 @@ test.for<readonly [string, KubeObject, RegExp]>([
   expect(validated, 'neither validators nor the hook "review" see it').toEqual([]);
 });
 
+test('a move to another class counts as a deletion', { timeout: 120_000 }, async () => {
+  expect(await running.propose(home, { deletes: true })).toMatch(/^denied/);
+  expect(await running.propose(ofBlog, { deletes: true })).toMatch(/^warned/);
+});
+
 test('the reviewed kinds follow the watches that admission validates', () => {
   const { watchedResources } = running.render.input.config;
   expect(reviewedWatches({ watchedResources }).toSorted().join(' ')).toBe(

@@ -17,7 +17,9 @@ import { asYaml, ingress, service } from '../support/objects.ts';
 import { promise } from './promise-site.ts';
 
 test('haptic promises suggest says that the plugin may be off', async () => {
-  await using server = createServer((_request, response) => response.writeHead(404).end('{}'));
+  await using server = createServer((_request, response) =>
+    response.writeHead(404, { 'content-type': 'application/json' }).end('{}'),
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const { err } = await command('promises', 'suggest', `--controller=http://127.0.0.1:${port}`);

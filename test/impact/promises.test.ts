@@ -277,14 +277,21 @@ forEachVersion(({ binary: haproxy }) => {
           'http://both.test:8081/': { service: 'auth' },
           'http://typo.test/': web,
         }),
-        promise('shop/home', { 'https://shop.test/': web }),
+        // With two sockets on one address, chance would decide each of them.
+        promise(
+          'shop/home',
+          Object.fromEntries(Array.from({ length: 16 }, (_, index) => [`http://plain.test/${index}`, web])),
+        ),
+        site('shop/plain', 'plain.test', { '/': 'web' }),
       ],
     });
-    const [checked] = await running.controller.host.use(PROMISES).check(running.render, signal);
-    expect(checked!.requests.filter(({ failure, undecided }) => failure ?? undecided)).toEqual([
+    const checked = await running.controller.host.use(PROMISES).check(running.render, signal);
+    expect(
+      checked.flatMap(({ requests }) => requests).filter(({ failure, undecided }) => failure ?? undecided),
+    ).toEqual([
       {
         text: 'GET http://typo.test/',
-        failure: expect.stringMatching(/found status 503; Ingress shop\/typo: .*wbe/),
+        failure: expect.stringMatching(/found status 503; .*no Service "wbe"/),
       },
     ]);
 
@@ -445,7 +452,7 @@ forEachVersion(({ binary: haproxy }) => {
         site('shop/old', 'old.test', { '/': 'next' }),
         /^warned: the change breaks HAProxyPromise shop\/old/,
       ],
-      'another class, which takes an object out of the watch': [admin({}), /^denied: .*admin/, true],
+      'a deletion': [admin({}), /^warned: .*admin/, true],
       'a Secret': [secret('tls', {}, { ...inShop, type: 'kubernetes.io/tls' }), /^admitted$/, true],
       endpoints: [slice('web', [], 80, inShop), /^admitted$/],
       'a changed promise': [

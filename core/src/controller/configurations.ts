@@ -20,7 +20,7 @@ import {
 import { ConfigReports, type Stage } from './config-reports.ts';
 import { dependsOnObjects, trialOf, type Trial } from './config-trial.ts';
 import { ConfigRefusal, ReviewRefusal } from './errors.ts';
-import { awaitFormerObjects, formerOf, outrunFormer, RESUME_PAUSES } from './resume.ts';
+import { awaitFormerObjects, CannotResume, formerOf, outrunFormer, RESUME_PAUSES } from './resume.ts';
 import type { Rollout } from './rollout.ts';
 import { RECHECK_MS, type LoopContext } from './state.ts';
 import { Watching } from '../store/index.ts';
@@ -167,7 +167,7 @@ export class Configurations {
       run: (signal) => withDeadline(filled, { ms: Infinity, signal, clock }),
       done: () => this.#loaded(next),
       failed: (error) =>
-        former && error instanceof Refused
+        error instanceof CannotResume
           ? this.#giveUpResuming(error, newest)
           : this.#loadFailed(error, loaded.version),
     });

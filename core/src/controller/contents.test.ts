@@ -60,6 +60,13 @@ describe('fetched contents', () => {
     expect(fetched.hasPending).toBe(true);
   });
 
+  it('of a candidate stay wanted while a successor is validated beside it', async () => {
+    const { source, fetched, evaluate } = stage();
+    fetched.setRequests('candidate', rendered('a'));
+    await fetched.evaluateCandidate(evaluate, never, 'successor');
+    expect(source.wanted).toHaveLength(1);
+  });
+
   it('are not requested by a candidate that is called off', async () => {
     const source = memoryContents();
     const fetched = new FetchedContents(source, clock);

@@ -30,8 +30,8 @@ export interface ValidatedContents {
   readonly undecided?: Error;
 }
 
-/** The configuration whose templates fetch URLs: the serving one, or a new one under validation. */
-export type Requester = 'serving' | 'candidate';
+/** The configuration whose templates fetch URLs: the serving one, a new one under validation, or one that is validated beside it at a start. */
+export type Requester = 'serving' | 'candidate' | 'successor';
 
 /** Limit of renders to discover the URLs that a new configuration fetches. A URL may depend on the content of another one. */
 const MOST_ROUNDS = 8;
@@ -72,7 +72,11 @@ function merged(below: Contents, above: Iterable<readonly [string, string]>): Co
 export class FetchedContents {
   readonly #source: ContentSource | undefined;
   readonly #clock: Clock;
-  readonly #requests: Record<Requester, readonly ContentRequest[]> = { serving: [], candidate: [] };
+  readonly #requests: Record<Requester, readonly ContentRequest[]> = {
+    serving: [],
+    candidate: [],
+    successor: [],
+  };
   #wanted = '[]';
   #isServing = false;
   /** Fetched contents that were part of a render which passed validation. */
@@ -91,9 +95,9 @@ export class FetchedContents {
   /** Replaces the URLs to fetch by those that a completed render asked for. */
   setRequests(requester: Requester, { requests = [] }: Pick<Rendered, 'requests'>): void {
     this.#requests[requester] = requests;
-    const { serving, candidate } = this.#requests;
+    const { serving, candidate, successor } = this.#requests;
     // If both configurations request a URL, the fetch options of the serving one win.
-    const all = new Map([...candidate, ...serving].map((request) => [request.key, request]));
+    const all = new Map([...successor, ...candidate, ...serving].map((request) => [request.key, request]));
     const text = JSON.stringify(Array.from(all.values(), ({ key, options }) => [key, options]));
     if (text === this.#wanted) return;
     this.#wanted = text;
@@ -134,7 +138,11 @@ export class FetchedContents {
    * @throws the error of the last evaluation
    * @throws Cancelled when the signal aborts; the new configuration's URL requests are dropped.
    */
-  async evaluateCandidate(evaluate: Evaluate, signal: AbortSignal): Promise<Passed> {
+  async evaluateCandidate(
+    evaluate: Evaluate,
+    signal: AbortSignal,
+    requester: Requester = 'candidate',
+  ): Promise<Passed> {
     const awaited = new Set<string>();
     for (let round = 1; ; round++) {
       const contents = this.#firstContents();
@@ -144,9 +152,9 @@ export class FetchedContents {
       );
       if (signal.aborted)
         throw new Cancelled('the configuration is no longer wanted', { cause: signal.reason });
-      if ('evaluation' in outcome) this.setRequests('candidate', outcome.evaluation.rendered);
-      else this.addRequests('candidate', outcome.error);
-      const missing = this.#requests.candidate
+      if ('evaluation' in outcome) this.setRequests(requester, outcome.evaluation.rendered);
+      else this.addRequests(requester, outcome.error);
+      const missing = this.#requests[requester]
         .map(({ key }) => key)
         .filter((key) => !contents.has(key) && !awaited.has(key));
       if (missing.length > 0 && round < MOST_ROUNDS) {

@@ -1,9 +1,8 @@
-import { Refused } from '../contract/index.ts';
 import type { Watching } from '../store/index.ts';
 import { messageOf } from '../tools/as-error.ts';
 import { backoff, type BackoffLimits } from '../tools/backoff.ts';
 import { unlessAborted } from '../tools/deadline.ts';
-import { passLiveObjects, passTests, type LoadedConfig } from './config-gate.ts';
+import { passLiveObjects, passTests, type ConfigGateOptions, type LoadedConfig } from './config-gate.ts';
 import type { LoopContext } from './state.ts';
 import type { SourcedConfig } from './withheld-config.ts';
 
@@ -17,6 +16,9 @@ export const GRACE_MS = 5_000;
 /** The pauses after no verdict. They are shorter than the grace, so the former configuration tries again within it. */
 export const RESUME_PAUSES: BackoffLimits = { first: 1_000, most: 4_000 };
 const POLL_MS = 250;
+
+/** Only the new configuration gets its objects. */
+export class CannotResume extends Error {}
 
 /** The configuration that served while a review refused `loaded`, as this program merges it. @throws Cancelled */
 export async function formerOf(
@@ -33,7 +35,7 @@ export async function formerOf(
   }
 }
 
-/** Waits for the objects of the former configuration. @throws Refused if only the new one gets its objects */
+/** Waits for the objects of the former configuration. @throws CannotResume; other errors if the new one gets no objects either */
 export async function awaitFormerObjects(
   { source, clock }: LoopContext,
   former: Watching,
@@ -45,15 +47,15 @@ export async function awaitFormerObjects(
     () => true,
     async (error: unknown) => {
       await newer.synced();
-      throw new Refused(messageOf(error));
+      throw new CannotResume(messageOf(error));
     },
   );
   await Promise.race([synced, newer.synced().catch(() => synced)]);
   const end = clock.now() + HEAD_START_MS;
   while (!(await Promise.race([synced, clock.sleep(POLL_MS, signal)]))) {
     const [refusal] = source.refusals ?? [];
-    if (refusal !== undefined) throw new Refused(refusal);
-    if (clock.now() >= end) throw new Refused('its watches are not filled in time');
+    if (refusal !== undefined) throw new CannotResume(refusal);
+    if (clock.now() >= end) throw new CannotResume('its watches are not filled in time');
   }
 }
 
@@ -64,7 +66,12 @@ export async function outrunFormer(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, state, log } = context;
-  const options = { ...context, contents: state.contents };
+  const contents: ConfigGateOptions['contents'] = {
+    evaluateCandidate: (evaluate, ended) => state.contents.evaluateCandidate(evaluate, ended, 'successor'),
+  };
+  const options = { ...context, contents };
+  using cleanup = new DisposableStack();
+  cleanup.defer(() => state.contents.setRequests('successor', {}));
   const call = { signal, caller: 'load-gate' } as const;
   await unlessAborted(Promise.allSettled([newer.watching.synced()]), signal);
   for (let failures = 0; ; failures++) {

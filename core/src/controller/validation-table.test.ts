@@ -330,7 +330,7 @@ async function preflight({ harness, arm, signal }: Scene): Promise<Outcome> {
     quarantine,
   };
   const { fleet } = harness.controller.status().input!;
-  const asking = passTests(parts, { merged, watching }, { fleet }, context)
+  const asking = passTests(parts, { merged, sources: [], watching }, { fleet }, context)
     .then((prepared) => passLiveObjects(parts, prepared, { fleet }, context))
     .then((): Outcome => 'published', failure);
   return await answer(harness, asking).finally(() => watching.stop());

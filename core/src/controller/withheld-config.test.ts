@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import { definePlugin, STATE_STORE, z } from '../contract/index.ts';
+import { definePlugin, Refused, STATE_STORE, z } from '../contract/index.ts';
 import { controllerHarness, ingress, rigSpec, type Harness } from '../../../test/core/controller-harness.ts';
 import { composeController } from '../../../cli/src/exports/create-controller.ts';
 import type { ControllerOptions } from './controller.ts';
@@ -209,6 +209,21 @@ test('the new config starts at once if a watch of the former one fails', async (
   await using harness = await withOtherWatch(away);
   expect(await story(harness)).toEqual(['accepted new']);
 });
+
+test.for(['slices', 'more'])(
+  'a kind that both configs miss for a while does not end the attempt (%s)',
+  async (watch) => {
+    const state = await afterRefusal();
+    state.set(NAME, state.get(NAME)!.replace('"slices":', `"${watch}":`));
+    await using harness = await start(state, 'new', {
+      prepare: ({ source }) => void (source.filled = () => Promise.reject(new Refused('no such kind'))),
+    });
+    expect(await story(harness)).toEqual(['rejected no such kind']);
+    delete harness.source.filled;
+    await configure(harness, 'new');
+    expect((await story(harness)).slice(1)).toEqual(['accepted old', 'rejected review: no']);
+  },
+);
 
 test('a former config with other watches is resumed, and each kind is listed once', async () => {
   await using harness = await withOtherWatch(async () => {});

@@ -16,6 +16,7 @@ const Document = z.strictObject({
           kind: z.enum(['library', 'config']),
           name: z.string(),
           spec: z.unknown().optional(),
+          isCopy: z.boolean().optional(),
         }),
       ),
     })
@@ -59,10 +60,10 @@ export class WithheldConfig {
     const refusal = this.#refusal;
     if (refusal === undefined || this.#hasGivenUp) return undefined;
     if (!digestsOf(loaded).some((digest) => refusal.digests.includes(digest))) return undefined;
-    return refusal.serving.map(({ kind, name, spec }) => {
+    return refusal.serving.map(({ kind, name, spec, isCopy }) => {
       const present = namesake(loaded, { kind, name });
       if (spec === undefined && present !== undefined) return present;
-      return { kind, name, spec, ...(present?.original && { original: present.original }) };
+      return { kind, name, spec, ...(isCopy && present && { original: present.original ?? present }) };
     });
   }
 
@@ -81,9 +82,14 @@ export class WithheldConfig {
   }
 
   refused(candidate: SourcedConfig, serving: SourcedConfig): void {
-    const kept = serving.sources.map(({ kind, name, spec }) => {
+    const kept = serving.sources.map(({ kind, name, spec, original }) => {
       const same = namesake(candidate, { kind, name });
-      return { kind, name, ...(!(same && canonicalJson(same.spec) === canonicalJson(spec)) && { spec }) };
+      return {
+        kind,
+        name,
+        ...(original && { isCopy: true }),
+        ...(!(same && canonicalJson(same.spec) === canonicalJson(spec)) && { spec }),
+      };
     });
     this.#put({ digests: digestsOf(candidate), serving: kept });
   }

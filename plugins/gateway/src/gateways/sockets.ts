@@ -32,9 +32,9 @@ export function directSockets(
   settings: Settings,
   commonHosts: (port: Port) => readonly string[],
 ): Sockets {
-  const plain = configured(settings.listeners);
+  const plain = configured(settings.listeners, settings);
   const taken = { tcp: new TakenSockets(), udp: new TakenSockets() };
-  for (const socket of [...plain, ...configured(settings.ssl.listeners)]) taken.tcp.add(socket);
+  for (const socket of [...plain, ...configured(settings.ssl.listeners, settings)]) taken.tcp.add(socket);
   const sharedHosts = new Set<string>();
   const share = (socket: Socket, port: Port): Socket | Fault => {
     const keys = commonHosts(port).map((host) => `${socket.key}/${host}`);
@@ -67,8 +67,11 @@ export function directSockets(
   return new Map(gateways.flatMap((gateway) => gateway.ports.map((port) => [port, place(gateway, port)])));
 }
 
-function configured(listeners: Settings['listeners']): readonly Socket[] {
-  return Object.entries(listeners).map(([name, { bind }]) => {
+function configured(listeners: Settings['listeners'], { movedBinds }: Settings): readonly Socket[] {
+  return Object.entries(listeners).map(([name, listener]) => {
+    // A test HAProxy listens elsewhere, but Gateways must get the same sockets there.
+    const bind =
+      Object.keys(movedBinds).find((usual) => movedBinds[usual] === listener.bind) ?? listener.bind;
     const [, address = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(bind) ?? [];
     return { key: name.split('-')[0]!, addresses: [address], port: Number(port), isShared: true };
   });

@@ -27,11 +27,12 @@ it.each([
   ['Ingress updated, Secret deleted, ConfigMap created', 'Ingress'],
   ['Ingress updated, Secret updated', 'Ingress Secret'],
   ['Secret deleted', 'Secret'],
+  ['Secret deleted, EndpointSlice updated, Ingress updated blog', 'Secret EndpointSlice Ingress'],
 ])('of %s, the history names %s', (changes, named) => {
   const objects = changes.split(', ').map((text) => {
-    const [kind = '', verb] = text.split(' ');
+    const [kind = '', verb, namespace = 'shop'] = text.split(' ');
     const before = verb === 'created' ? undefined : { apiVersion: 'v1', kind, metadata: { name: 'a' } };
-    return { watch: kind, kind, namespace: 'shop', name: 'a', before, isDeleted: verb === 'deleted' };
+    return { watch: kind, kind, namespace, name: 'a', before, isDeleted: verb === 'deleted' };
   });
   expect(withoutFollowers(objects).map(({ kind }) => kind)).toEqual(named.split(' '));
 });

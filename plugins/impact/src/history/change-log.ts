@@ -87,8 +87,11 @@ export function objectChanges(before: StoreView, after: StoreView): readonly Obj
 
 /** Most Secrets and ConfigMaps are watched only while an object names them, so they seem to come and go with it. */
 export function withoutFollowers(objects: readonly ObjectChange[]): readonly ObjectChange[] {
-  if (objects.every(({ kind }) => NAMED_KINDS.has(kind))) return objects;
-  return objects.filter(({ kind, before, isDeleted }) => !NAMED_KINDS.has(kind) || (before && !isDeleted));
+  const naming = objects.filter(({ kind }) => !NAMED_KINDS.has(kind) && kind !== 'EndpointSlice');
+  const namespaces = new Set(naming.map(({ namespace }) => namespace));
+  const follows = ({ kind, namespace, before, isDeleted }: ObjectChange): boolean =>
+    NAMED_KINDS.has(kind) && (isDeleted || before === undefined) && namespaces.has(namespace);
+  return objects.filter((one) => !follows(one));
 }
 
 /** Pods come and go all the time. Only the first and the last ready one of a slice alter an answer. */

@@ -14,9 +14,13 @@ it.each([
   expect(of(spec)).not.toContain('s3cr3t');
 });
 
-it.each(['yes', 'no', 'on', 'off', 'y', '0755', '1_000', '12:30'])('kubectl reads %s as a text', (value) => {
-  expect(parse(of({ value })!, { version: '1.1' })).toMatchObject({ spec: { value } });
-});
+it.each(['yes', 'no', 'on', 'off', 'y', '0755', '1_000', '12:30', '0o14'])(
+  'kubectl reads %s as a text',
+  (value) => {
+    for (const version of ['1.1', '1.2'] as const)
+      expect(parse(of({ value })!, { version })).toMatchObject({ spec: { value } });
+  },
+);
 
 it('has what a user wrote, and no Secret', () => {
   expect(of({ secretName: 'tls' })).toBe(

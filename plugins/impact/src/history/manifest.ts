@@ -24,7 +24,11 @@ export function manifestOf(object: KubeObject): string | undefined {
     isRedacted ||= shown !== value;
     return shown;
   }
-  const text = stringify(JSON.parse(JSON.stringify(manifest, redact)), { version: '1.1', lineWidth: 0 });
+  const text = stringify(JSON.parse(JSON.stringify(manifest, redact)), {
+    version: '1.1',
+    compat: 'core',
+    lineWidth: 0,
+  });
   return isRedacted
     ? `# Values that look like secrets are redacted. Restore them before you apply this.\n${text}`
     : text;

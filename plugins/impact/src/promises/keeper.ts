@@ -34,7 +34,7 @@ import type { Walked } from './walk.ts';
 function problemsOn({ plan }: Served, way: Walked | undefined): string {
   const object = way && describeRef(way.route.origin.object);
   const own = plan.events.filter((event) => describeRef(event.object) === object);
-  return own.length === 0 ? '' : `; ${object}: ${shortList(own.map(({ message }) => message)).join('; ')}`;
+  return own.length === 0 ? '' : `; ${shortList(own.map(({ message }) => message)).join('; ')}`;
 }
 
 /** All work on promises. It is loaded when the first one exists. */
@@ -89,7 +89,9 @@ export class Keeper implements Promises {
 
   /** Brings `statuses` up to date. Returns whether they may have changed. */
   async follow(render: RenderedInput, objects: readonly KubeObject[], signal: AbortSignal): Promise<boolean> {
-    if (this.#monitor === undefined) await this.#resumeLosses(objects, signal);
+    // If the list fails, no status is written until the next attempt: it would erase what the former leader knew.
+    if (this.#monitor === undefined && this.#context.tryUse(KUBE) !== undefined)
+      this.#losses.resume(await writtenResults(this.#context, objects, signal));
     const monitor = (this.#monitor ??= new Monitor(this.#context, this.#checker));
     if (!(await monitor.update(render, objects, signal))) return false;
     this.#losses.update(objects, (one) => monitor.resultOf(one));
@@ -102,16 +104,6 @@ export class Keeper implements Promises {
       }),
     );
     return true;
-  }
-
-  async #resumeLosses(objects: readonly KubeObject[], signal: AbortSignal): Promise<void> {
-    if (this.#context.tryUse(KUBE) === undefined) return;
-    try {
-      this.#losses.resume(await writtenResults(this.#context, objects, signal));
-    } catch (error) {
-      signal.throwIfAborted();
-      this.#context.log.warn({ err: error }, 'cannot read which promises held under the former leader');
-    }
   }
 
   /** Drops the results, and the render that they are about. */

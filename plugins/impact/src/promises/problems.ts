@@ -22,7 +22,7 @@ const NO_TIME: Diagnosis = {
 const NO_ANSWER: Diagnosis = {
   ...NO_TIME,
   message: 'only HAProxy can tell whether the new configuration keeps all of them, and it gave no answer',
-  next: 'install HAProxy or name it with --haproxy; `haptic validate --resources DIR` says why it fails',
+  next: 'if there is no HAProxy, name one with --haproxy; `haptic validate --resources DIR` names the requests and the reason',
 };
 
 export function brokenPromise(object: KubeObject, failures: readonly string[], next: string): Diagnosis {

@@ -126,12 +126,10 @@ function isBinding(
 ): boolean {
   if (result.state === 'Undecided' || isOverridden(before.input.config, promised.object)) return false;
   if ('delete' in proposal) {
-    if (promised.namespace !== namespace) return false;
-    // An update that takes an object out of a watch, such as another class, is no deletion.
-    if (deletion === undefined) return true;
     const { denyDeletions = false } = promised.object['spec'] as { readonly denyDeletions?: boolean };
     const isKept = denyDeletions && !('deletionTimestamp' in promised.object.metadata);
-    return isKept && mayBeKept(deletion.object);
+    // Without `deletion`, an update takes the object out of the watch, as another class does.
+    return isKept && promised.namespace === namespace && (!deletion || mayBeKept(deletion.object));
   }
   const { object, watch } = proposal;
   const former = before.input.view.watch(watch).get(namespace, object.metadata.name);

@@ -1,18 +1,18 @@
-import { filePath } from '@haptic/core/contract';
+import { perObject } from '@haptic/collections';
+import { filePath, type RenderPlan } from '@haptic/core/contract';
 import { forwardedPath } from '@haptic/routing';
 import { lineFor, readCertificate, wildcardOf } from '../certs.ts';
 import { redirects, toHttps } from './https-redirect.ts';
 import { hostEntry } from './tables.ts';
 import { answer, type Ending, type Entry, type Trace } from './trace.ts';
 
+const filesByPath = perObject(({ files }: RenderPlan) => new Map(files.map((file) => [file.path, file])));
+
 export function handshake(trace: Trace, list: string): void {
   const { served, sni } = trace;
   const { lines = [] } = served.plan.crtLists[filePath('crt-list', list)] ?? {};
   const index = lineFor(lines, sni);
-  const certificate = readCertificate(
-    served,
-    served.plan.files.find(({ path }) => path === lines[index]?.certificate),
-  );
+  const certificate = readCertificate(served, filesByPath(served.plan).get(lines[index]?.certificate ?? ''));
   if (certificate === undefined) return;
   trace.certificate = certificate;
   const { secret, serial, expires, names } = certificate;
