@@ -951,6 +951,17 @@ files:
       local OBJECT_FACTOR, NAMESPACE_FACTOR, TOTAL_FACTOR, LARGEST_DEBT = 10, 5, 2, 10
       local objects, namespaces = F.cache(1 << 20), {}
 
+      -- A check blocks its thread. After a slow one, its namespace pauses for as long again, so that other requests pass between the checks.
+      local SLOW_SECONDS = 0.02
+      local pause_ends = F.cache(1 << 18)
+
+      -- Waits if the route's namespace has to pause before a check of these seconds, and says whether it did.
+      function F.paused(r, seconds)
+        local left = seconds >= SLOW_SECONDS and (pause_ends.values[namespace_of(r)] or 0) - F.microseconds() / 1e6 or 0
+        if left > 0 then core.msleep(math.ceil(1000 * left)) end
+        return left > 0
+      end
+
       -- Whether the route may spend these seconds on a hash now.
       function F.spend_time(r, seconds)
         if seconds == 0 then return true end
@@ -964,6 +975,7 @@ files:
         debtors[namespace] = now
         debtors[namespace] = of_namespace + seconds * math.max(NAMESPACE_FACTOR, TOTAL_FACTOR * count(debtors))
         namespaces = debtors
+        if seconds >= SLOW_SECONDS then pause_ends.put(namespace, now + 2 * seconds, pause_ends.values[namespace] and 0 or 100) end
         return true
       end
 
@@ -1157,10 +1169,13 @@ files:
         if F.shared_text(txn, "password", key) then return verified.put(key, "right", 100) end
         -- For a hash of the userlist, the map has its bcrypt cost. For one that did not fit there, it has the hash.
         local listed = F.starts(hash, "@") and users:lookup(hash) or ""
-        local verdict
+        local verdict, seconds = nil, seconds_of(hash, tonumber(listed))
         if #listed > 2 then
           verdict = F.check_in_background(r, key, password, listed)
-        elseif F.spend_time(r, seconds_of(hash, tonumber(listed))) then
+        elseif F.paused(r, seconds) then
+          -- Another request may have checked the same password meanwhile.
+          return F.check_password(r, password, hash)
+        elseif F.spend_time(r, seconds) then
           verdict = is_right(r, password, hash) and "right" or "wrong"
         end
         if verdict ~= "right" then return verdict or "busy" end

@@ -171,6 +171,12 @@ const rows: Rows = {
     asks: [],
     warning: 'no route for the same hosts',
   },
+  'slow-hash': {
+    features: {
+      basicAuth: { realm: '', users: [{ name: 'a', hash: hashes.bcrypt.replace('$05$', '$10$') }] },
+    },
+    asks: [],
+  },
   'long-question': {
     features: auth(),
     asks: [[{ path: `/?${'a'.repeat(8000)}`, headers: { cookie: 'a'.repeat(12_000) } }, { status: 431 }]],
@@ -377,6 +383,16 @@ forEachVersion((haproxy) => {
   test('a bucket empties although refused requests go on', async () => {
     await expect.poll(() => statusOf('refill')).toBe(429);
     await expect.poll(() => statusOf('refill'), { timeout: 5000 }).toBe(200);
+  });
+
+  test('slow checks of one namespace leave pauses for other requests', async () => {
+    const start = performance.now();
+    const statuses = await Promise.all(
+      ['1', '2', '3', '4'].map((guess) => statusOf('slow-hash', as('a', guess))),
+    );
+    expect(statuses).toEqual([401, 401, 401, 401]);
+    // A hash of cost 10 counts as 61 ms, and so does each of the three pauses.
+    expect(performance.now() - start).toBeGreaterThan(330);
   });
 
   test.runIf(haproxy.minor === '3.4')('wrong passwords use up the time of their object only', async () => {

@@ -159,10 +159,13 @@ function F.check_password(r, password, hash)
   if F.shared_text(txn, "password", key) then return verified.put(key, "right", 100) end
   -- For a hash of the userlist, the map has its bcrypt cost. For one that did not fit there, it has the hash.
   local listed = F.starts(hash, "@") and users:lookup(hash) or ""
-  local verdict
+  local verdict, seconds = nil, seconds_of(hash, tonumber(listed))
   if #listed > 2 then
     verdict = F.check_in_background(r, key, password, listed)
-  elseif F.spend_time(r, seconds_of(hash, tonumber(listed))) then
+  elseif F.paused(r, seconds) then
+    -- Another request may have checked the same password meanwhile.
+    return F.check_password(r, password, hash)
+  elseif F.spend_time(r, seconds) then
     verdict = is_right(r, password, hash) and "right" or "wrong"
   end
   if verdict ~= "right" then return verdict or "busy" end

@@ -15,6 +15,17 @@ end
 local OBJECT_FACTOR, NAMESPACE_FACTOR, TOTAL_FACTOR, LARGEST_DEBT = 10, 5, 2, 10
 local objects, namespaces = F.cache(1 << 20), {}
 
+-- A check blocks its thread. After a slow one, its namespace pauses for as long again, so that other requests pass between the checks.
+local SLOW_SECONDS = 0.02
+local pause_ends = F.cache(1 << 18)
+
+-- Waits if the route's namespace has to pause before a check of these seconds, and says whether it did.
+function F.paused(r, seconds)
+  local left = seconds >= SLOW_SECONDS and (pause_ends.values[namespace_of(r)] or 0) - F.microseconds() / 1e6 or 0
+  if left > 0 then core.msleep(math.ceil(1000 * left)) end
+  return left > 0
+end
+
 -- Whether the route may spend these seconds on a hash now.
 function F.spend_time(r, seconds)
   if seconds == 0 then return true end
@@ -28,6 +39,7 @@ function F.spend_time(r, seconds)
   debtors[namespace] = now
   debtors[namespace] = of_namespace + seconds * math.max(NAMESPACE_FACTOR, TOTAL_FACTOR * count(debtors))
   namespaces = debtors
+  if seconds >= SLOW_SECONDS then pause_ends.put(namespace, now + 2 * seconds, pause_ends.values[namespace] and 0 or 100) end
   return true
 end
 
