@@ -12,5 +12,5 @@ export function isWellFormedRegex(text: string): boolean {
 
 /** A regex that matches everything starting with the literal prefix of an invalid regex. */
 export function widenedRegex(text: string): string {
-  return `${/^[^(]*\|/.test(text) ? '' : (/^\^?[\w/.~-]{0,500}(?![*?{])/.exec(text)?.[0] ?? '')}.*`;
+  return `${/^[^(]*\|/.test(text) ? '' : (/^\^?(?:[\w/~-]|\.(?=\w)){0,500}(?![*?{])/.exec(text)?.[0] ?? '')}.*`;
 }
