@@ -78,45 +78,37 @@ templateSnippets:
           lua-load-per-thread {{ path("file", "features-access.lua") }}
           lua-load-per-thread {{ path("file", "features-http.lua") }}
 
-  # HAProxy cannot jump. So the common requests of light routes (plugins/routing/src/features/fast/light.ts) have an exit of their own,
+  # HAProxy cannot jump. So the common requests of common routes (plugins/routing/src/features/fast/exit.ts) meet their fast rules here,
   # before the rules that they do not need. Any other request goes on unchanged.
-  base-exit-light-routes:
+  base-exit-features:
     internal: true
     template: |
-      {% if routing.fastTier.light %}
-          # --- light routes
+      {% if routing.fastTier.features %}
+          # --- the early exit of routes with features
+          http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !tls or samesni
           {# An operator's ACL of the same name would widen one of these, so they have a dot. #}
-          {% include "features-fast-room" with {name: "light"} %}
-          acl light.edits var(txn.fast) -m end |_light
-          acl light.proxied var(txn.fast) -m end |_proxied
-          acl light.whole internal.htx.has_eom -m bool
-          acl light.empty req.body_len eq 0
-          acl light.secure var(txn.secure) -m str yes
-          acl light.http req.hdr(X-Forwarded-Proto,-1) -m str http
-          acl light.https req.hdr(X-Forwarded-Proto,-1) -m str https
-          acl light.scheme acl(!tls,light.http)
-          acl light.scheme acl(samesni,light.https)
-          acl light.name acl(!tls)
-          acl light.name acl(samesni)
-          {# Without these names, "features-nginx-headers" would remove nothing and keep nothing. #}
-          acl light.taken req.hdr_names -m reg [^a-z0-9,-]|proxy|forwarded-(?!proto)|scheme|real-ip|request-id
-          acl light.exit acl(light.proxied,light.whole,light.empty,!light.secure,light.scheme,!light.taken)
-          acl light.exit acl(light.edits,light.whole,light.empty,!light.secure,light.name,light.served,light.fits)
-          {# The step is last, since it changes a request that passes. #}
-          acl light.stepped var(txn.fast) -m end |_stepped
-          acl light.step lua.fast-step,set-var(txn.fast_step) -m int 1
-          acl light.exit acl(light.stepped,light.whole,light.empty,!light.secure,light.name,light.served,light.fits,light.step)
-          http-request unset-var(txn.fast) if { var(txn.r),map_str({{ path("map", "fast-features") }}),set-var(txn.fast) -m found } !light.exit
-          {% include "features-fast-lines" with {rules: routing.fastRules.light} %}
-          http-request allow if { var(txn.fast),field(1,|),set-var(txn.t) -m found } { var(txn.r),field(2,|),set-var(txn.rid) -m found } { var(txn.fast) -m end |_light |_stepped }
-          {# Only proxied requests still have the variable. #}
-          acl light.left var(txn.fast) -m found
-          http-request add-header X-Real-IP %[src] if light.left
-          http-request add-header X-Request-ID %[var(txn.request_id)] if { var(txn.request_id) -m found } light.left
-          http-request add-header X-Request-ID %[uuid] if light.left !{ var(txn.request_id) -m found }
-          http-request add-header X-Forwarded-Host %[req.fhdr(host,1)] if light.left
-          {% include "features-fast-lines" with {rules: routing.fastRules.schemeHeaders} %}
-          http-request allow if light.proxied
+          {% include "features-fast-lines" with {rules: routing.fastRules.exitChecks} %}
+          {% include "features-fast-tests" with {name: "exit"} %}
+          acl exit.whole internal.htx.has_eom -m bool
+          acl exit.empty req.body_len eq 0
+          acl exit.body acl(exit.whole,exit.empty)
+          acl exit.body acl(exit._body,exit.small)
+          {# Only requests with one of these names need all rules of "features-nginx-headers". #}
+          acl exit.unusual req.hdr_names -m reg [^a-z0-9,-]|proxy|scheme|real-ip|request-id|forwarded-(host|for.*forwarded-for){% if settings.trustedProxies === "any" %}|original-forwarded{% endif %}
+          acl exit.proxied var(txn.fast) -m end _proxied
+          acl exit.takes var(txn.fast) -m end |_checked
+          acl exit.checked-proxied var(txn.fast) -m end |_checked_proxied
+          acl exit.takes acl(exit.checked-proxied,!exit.unusual)
+          {% set lightProxied = "{ var(txn.fast) -m end |_light_proxied } !exit.unusual exit.body !exit.secure" %}
+          {% set light = "{ var(txn.fast) -m end |_light } exit.body !exit.secure exit.served exit.fits" %}
+          {% set entersGuard = "{ var(txn.r),field(2,|),map_str(" + path("map", "rewrites") + ") -m found }" %}
+          {# A request that fails from here on goes straight to Lua. The step is last, since it changes a request that passes. #}
+          {% set checked = "exit.takes !" + entersGuard + " { bool(true),set-var(txn.fast_tried) -m found } exit.body exit.checked !exit.secure exit.room exit.step" %}
+          http-request unset-var(txn.fast) unless !{ var(txn.fast) -m found } or {{ [lightProxied, light, checked].join(" or ") | raw }}
+          {% include "features-fast-lines" with {rules: routing.fastRules.exitEdits} %}
+          http-request allow if { var(txn.fast),field(1,|),set-var(txn.t) -m found } { var(txn.r),field(2,|),set-var(txn.rid) -m found } !exit.proxied
+          {% include "features-nginx-values" with {name: "exit", when: "{ var(txn.fast) -m found }", isUsual: true} %}
+          http-request allow if { var(txn.fast) -m found }
       {% endif %}
 
   # The rules of plugins/routing/src/features/fast. A request without txn.fast has no entry or has failed a check, and goes on to Lua.
@@ -128,18 +120,14 @@ templateSnippets:
       {% entries "fast-features", routing.fastFeatures %}
       {% entries "fast-features", routing.fastSteps %}
           # --- features without Lua
+          {# Only these three give work to the response rules from here on. #}
+          http-after-response allow if !{ var(txn.flags) -m found } !{ var(txn.hsts) -m found } !{ var(txn.fast),param(_responses,|) -m found }
           http-request allow if !{ var(txn.t) -m str _503 } !{ var(txn.secure) -m str yes }
-          http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found }
+          http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found } !{ var(txn.fast_tried) -m found }
           {% include "features-fast-lines" with {rules: routing.fastRules.checks} %}
-          {% include "features-fast-room" with {name: "fast"} %}
-          http-request unset-var(txn.fast) if { var(txn.fast),param(_server,|) -m found } !{ acl(fast.served,fast.fits) } or { var(txn.secure) -m str yes }
-          {% if $byteCount(settings.limits.body) > 0 %}
-          http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
-          {% endif %}
-          {# The last check, since it changes a request that passes. It may have failed at the exit of light routes. #}
-          acl fast.failed var(txn.fast_step) -m found
-          acl fast.step lua.fast-step -m int 1
-          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ acl(!fast.failed,fast.step) }
+          {% include "features-fast-tests" with {name: "fast"} %}
+          {# The step is last, since it changes a request that passes. #}
+          http-request unset-var(txn.fast) if { var(txn.fast) -m found } !{ acl(!fast.secure,fast.room,fast.small,fast.step) }
           {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
           {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
           {% include "features-fast-lines" with {rules: routing.fastRules.after} %}
@@ -157,8 +145,8 @@ templateSnippets:
           {% include "features-fast-lines" with {rules: routing.fastRules.responses} %}
       {% endif %}
 
-  # Defines the ACLs NAME.served and NAME.fits.
-  features-fast-room:
+  # The ACLs NAME.* for the tests that belong to no single feature.
+  features-fast-tests:
     internal: true
     template: |
       {# Lua answers 503 without a server, and 431 if a change does not fit into the buffer. #}
@@ -167,6 +155,21 @@ templateSnippets:
           acl {{ name | word }}.served var(txn.fast),field(1,|),map_str({{ path("map", "spares") }}),nbsrv gt 0
           {% endif %}
           acl {{ name | word }}.fits internal.htx.free gt 4000
+          acl {{ name | word }}.needs-room var(txn.fast),param(_server,|) -m found
+          acl {{ name | word }}.room acl(!{{ name | word }}.needs-room)
+          acl {{ name | word }}.room acl({{ name | word }}.served,{{ name | word }}.fits)
+          acl {{ name | word }}.secure var(txn.secure) -m str yes
+          {% if $byteCount(settings.limits.body) > 0 %}
+          acl {{ name | word }}.limited var(txn.max_body) -m int gt 0
+          acl {{ name | word }}.large req.hdr_val(content-length),sub(txn.max_body) gt 0
+          acl {{ name | word }}.small acl(!{{ name | word }}.limited)
+          acl {{ name | word }}.small acl(!{{ name | word }}.large)
+          {% else %}
+          acl {{ name | word }}.small always_true
+          {% endif %}
+          acl {{ name | word }}.needs-step var(txn.fast),param(_step,|) -m found
+          acl {{ name | word }}.step acl(!{{ name | word }}.needs-step)
+          acl {{ name | word }}.step lua.fast-step -m int 1
 
   features-fast-lines:
     internal: true
@@ -301,29 +304,44 @@ templateSnippets:
   # The headers that applications behind nginx expect, for requests that meet the condition `when`.
   features-nginx-headers:
     internal: true
+    formerly: ['1e30745d4ed2']
     template: |
       {# One search of the names spares most requests the removals. #}
           http-request set-var(txn.odd_names) bool(true) if {{ when | raw }} { req.hdr_names -m reg [^a-z0-9,-]|proxy|forwarded-[fh] }
           {% set removes = "{ var(txn.odd_names) -m found }" %}
           {# Applications read "_" and "." in a name as "-", so such headers could pass for protected ones. #}
-          http-request del-header [^a-z0-9{% if settings.features.keepUnderscores %}_{% endif %}-] -m reg if {{ removes | raw }} { req.hdr_names -m reg [^a-z0-9,-] }
-          http-request del-header Proxy if {{ removes | raw }}
+          http-request del-header [^a-z0-9{% if settings.features.keepUnderscores %}_{% endif %}-]|^proxy$ -m reg if {{ removes | raw }}
           {% if settings.trustedProxies === "any" %}
           {% include "base-original-headers" with {when: removes} %}
           {% else %}
           http-request del-header X-Forwarded-For if {{ removes | raw }}
           {% endif %}
-          http-request set-header X-Real-IP %[src] if {{ when | raw }}
-          http-request set-header X-Request-ID %[var(txn.request_id)] if { var(txn.request_id) -m found } {{ when | raw }} !{ req.fhdr(X-Request-ID) -m len gt 0 }
-          http-request set-header X-Request-ID %[uuid] if {{ when | raw }} !{ req.fhdr(X-Request-ID) -m len gt 0 }
-          http-request set-header X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto),set-var(txn.forwarded_scheme)] if {{ when | raw }}
-          http-request set-header X-Scheme %[var(txn.forwarded_scheme)] if {{ when | raw }}
-          http-request set-header X-Forwarded-Host %[req.fhdr(host,1)] if {{ when | raw }} !{ var(txn.proxy) -m found } or {{ when | raw }} !{ req.hdr(X-Forwarded-Host) -m found }
-          {% if settings.features.forwardedHost && length(settings.trustedProxies) > 0 && settings.trustedProxies !== "any" %}
+          {% include "features-nginx-values" with {name: "nginx", when, isUsual: false} %}
+
+  # A usual request has at most one X-Forwarded-For and an X-Forwarded-Port, and no other header that these two snippets remove, replace or keep.
+  features-nginx-values:
+    internal: true
+    template: |
+      {% set put = isUsual ? "add-header" : "set-header" %}
+      {% set noId = isUsual ? "" : " !{ req.fhdr(X-Request-ID) -m len gt 0 }" %}
+      {% set unvouched = when + " !{ var(txn.proxy) -m found } or " + when %}
+          {% if isUsual %}
+          http-request del-header X-Forwarded-For if {{ when | raw }} { req.fhdr(X-Forwarded-For),set-var(txn.fast_chain) -m found }
+          {% if settings.trustedProxies === "any" %}
+          http-request add-header X-Original-Forwarded-For %[var(txn.fast_chain)] if { var(txn.fast_chain) -m found }
+          {% endif %}
+          {% endif %}
+          http-request {{ put | word }} X-Real-IP %[src] if {{ when | raw }}
+          http-request {{ put | word }} X-Request-ID %[var(txn.request_id)] if { var(txn.request_id) -m found } {{ (when + noId) | raw }}
+          http-request {{ put | word }} X-Request-ID %[uuid] if {{ (when + (noId || " !{ var(txn.request_id) -m found }")) | raw }}
+          http-request {{ put | word }} X-Forwarded-Scheme %[req.hdr(X-Forwarded-Proto),set-var(txn.forwarded_scheme)] if {{ when | raw }}
+          http-request {{ put | word }} X-Scheme %[var(txn.forwarded_scheme)] if {{ when | raw }}
+          http-request {{ put | word }} X-Forwarded-Host %[req.fhdr(host,1)] if {{ (isUsual ? when : unvouched + " !{ req.hdr(X-Forwarded-Host) -m found }") | raw }}
+          {% if !isUsual && settings.features.forwardedHost && length(settings.trustedProxies) > 0 && settings.trustedProxies !== "any" %}
           http-request set-header X-Forwarded-Host %[var(txn.front),set-var(txn.new_host)] if {{ when | raw }} { var(txn.front) -m found }
           {% endif %}
-          acl over-https var(txn.forwarded_scheme) -m str https
-          http-request set-header X-Forwarded-Port %[acl(over-https),iif(443,80)] if {{ when | raw }} !{ var(txn.proxy) -m found } or {{ when | raw }} !{ req.hdr(X-Forwarded-Port) -m found }
+          acl {{ name | word }}.https var(txn.forwarded_scheme) -m str https
+          http-request set-header X-Forwarded-Port %[acl({{ name | word }}.https),iif(443,80)] if {{ unvouched | raw }} !{ req.hdr(X-Forwarded-Port) -m found }
 
   frontend-routed-030-forwarded-host:
     internal: true

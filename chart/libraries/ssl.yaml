@@ -140,7 +140,8 @@ templateSnippets:
           acl tls-listed var(txn.host),map_str({{ path("map", "secure-hosts") }}),set-var(txn.secure) -m found
           http-request set-var(txn.secure) var(txn.host),regsub(^.*?\\.,*.),map_str({{ path("map", "secure-hosts") }}) if tls-paired !{ req.hdr(X-Forwarded-Proto) -m str https } !tls-listed
           acl redirect-waits str(/features),map_str({{ path("map", "secure-hosts") }}) -m found
-          acl special acl(secure-host,redirect-waits)
+          {# The same as "secure-host redirect-waits", which would cost all requests more. #}
+          acl special var(txn.secure),regsub(^yes$,/features),map_str({{ path("map", "secure-hosts") }}) -m str exist
           {% include "ssl-default-redirect" with {isRouted: false} %}
       {% endif %}
       {% if settings.ssl.hsts %}
@@ -165,10 +166,14 @@ templateSnippets:
 
   ssl-redirect-rules:
     internal: true
+    formerly: ['29d791b14ec2']
     template: |
       {# The location has the target as the client sent it, unless a rule has changed it. #}
-          http-request redirect location https://%[var(txn.host)]{{ port }}%[var(txn.sent)] code {{ settings.ssl.redirect.code }} if { var(txn.sent) -m found }{{ when | raw }} { pathq,strcmp(txn.normal) eq 0 }
-          http-request redirect location https://%[var(txn.host)]{{ port }}%[pathq] code {{ settings.ssl.redirect.code }} if{{ when | raw }}
+          acl ssl.unchanged pathq,set-var(txn.https_target),strcmp(txn.normal) eq 0
+          acl ssl.as-sent var(txn.sent),set-var(txn.https_target) -m found
+          acl ssl.located acl(ssl.unchanged,ssl.as-sent)
+          acl ssl.located always_true
+          http-request redirect location https://%[var(txn.host)]{{ port }}%[var(txn.https_target)] code {{ settings.ssl.redirect.code }} if{{ when | raw }} ssl.located
 
   # The plain listeners that redirect: those with a TLS listener of their name, or all if none has one.
   ssl-paired-listeners:

@@ -1,9 +1,8 @@
 import { hash } from 'node:crypto';
-import type { Features, HeaderEdit, PathPattern, Rewrite, Text } from '@haptic/routing';
+import { registeredFeatures, type Features, type HeaderEdit, type PathPattern, type Rewrite, type Text } from '@haptic/routing';
 import * as fc from 'fast-check';
 import { seconds, sharedKey, signed } from './issuer.ts';
 import { oidc } from './session-cookies.ts';
-import { isLight } from '../../plugins/routing/src/features/fast/light.ts';
 import type { Question } from './site.ts';
 
 const one = fc.constantFrom;
@@ -222,13 +221,15 @@ export const question: fc.Arbitrary<Question> = fc
     };
   });
 
-/** Features of light routes, half of them with the headers of nginx. */
+const withoutChecks = Object.entries(fastFeatures).filter(([name]) => {
+  const { checks, hasStep, isLate } = registeredFeatures().all.find((other) => other.name === name)!.rules!;
+  return !checks && !hasStep && !isLate;
+});
+
+/** Features that check at most the body, half of them with the headers of nginx. */
 export const lightFeatures: fc.Arbitrary<Features> = fc
-  .tuple(
-    featuresFrom(Object.fromEntries(Object.entries(fastFeatures).filter(([name]) => isLight(name)))),
-    fc.boolean(),
-  )
-  .map(([features, proxyHeaders]) => ({ ...features, proxyHeaders }));
+  .tuple(featuresFrom(Object.fromEntries(withoutChecks)), partial({ maxBody: fastFeatures.maxBody }), fc.boolean())
+  .map(([features, limit, proxyHeaders]) => ({ ...features, ...limit, proxyHeaders }));
 
 /** The headers that the rules for nginx's headers remove, replace or keep, and near relatives. */
 const takenHeader = one(
@@ -248,11 +249,24 @@ const takenHeader = one(
   'x.c',
 );
 
-/** Mostly a request of a client without a proxy before it. */
-export const lightQuestion: fc.Arbitrary<Question> = fc
-  .tuple(question, fc.boolean(), some(takenHeader, 1), one('https', 'http', 'http, https', '10.0.0.1', ''))
-  .map(([asked, tls, names, value]) => {
+const ofBalancer = partial({
+  'x-forwarded-for': one('10.1.2.3', '192.0.2.64, 10.1.2.3'),
+  'x-forwarded-proto': one('https', 'http'),
+  'x-forwarded-port': one('8443'),
+});
+
+/** Mostly a request that the early exit takes: of a client itself, or through a load balancer. */
+export const usualQuestion: fc.Arbitrary<Question> = fc
+  .tuple(
+    question,
+    fc.boolean(),
+    ofBalancer,
+    some(takenHeader, 1),
+    one('https', 'http', 'http, https', '10.0.0.1', ''),
+  )
+  .map(([asked, tls, added, names, value]) => {
     const kept = Object.entries(asked.headers!).filter(([name]) => !/forwarded|_/.test(name));
     const taken = names.map((name) => [name, value] as const);
-    return { ...asked, tls, headers: { ...Object.fromEntries([...kept, ...taken]), 'x-trace': 'own' } };
+    const headers = { ...Object.fromEntries(kept), ...added, ...Object.fromEntries(taken), 'x-trace': 'own' };
+    return { ...asked, tls, headers };
   });

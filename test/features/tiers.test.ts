@@ -1,30 +1,30 @@
 import { hash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { defineFeature, registeredFeatures, type Features, type Route } from '@haptic/routing';
 import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { z } from 'zod';
 import { registerFeature } from '../../plugins/routing/src/features/registry.ts';
 import { runtimeCommand } from '../haproxy/runtime-command.ts';
-import { forEachVersion, versionsOfOwnLogic, type Haproxy } from '../haproxy/versions.ts';
+import { forEachVersion, versionsOfOwnLogic } from '../haproxy/versions.ts';
 import { seed } from '../random.ts';
 import { render } from '../support/proxy.ts';
 import { isSoak } from '../support/soak.ts';
-import { bearer, discovered, sharedKey, signed, signingKey } from './issuer.ts';
+import { bearer, sharedKey, signed, signingKey } from './issuer.ts';
 import {
   fastFeatures,
   featuresFrom,
   lightFeatures,
-  lightQuestion,
   question,
   routePath,
   SESSION,
+  usualQuestion,
 } from './random-features.ts';
 import { from, set } from './row.ts';
-import { issuer, made, oidc, shared } from './session-cookies.ts';
+import { oidc } from './session-cookies.ts';
 import {
-  echoPort,
-  featureSite,
   route,
   siteOptions,
   to,
@@ -32,6 +32,7 @@ import {
   type FeatureSite,
   type Question,
 } from './site.ts';
+import { comparable, isEarly, isFast, start, withSession } from './tier-site.ts';
 
 const ROUTES = isSoak ? 2000 : 120;
 const ASKS = 5;
@@ -66,52 +67,6 @@ function randomRoutes(count: number, own: number, features = featuresFrom(arbitr
   return fc
     .sample(fc.tuple(features, routePath, service), { seed: own, numRuns: count })
     .map(([ofRoute, path, name], index) => route(`r${index}`, ofRoute, { path, ...to(name) }));
-}
-
-/** Shows what rules leave for the backend, and whether the request has stayed in the fast tier or left it early. */
-const SHOWS = `
-http-after-response set-header x-limits %[var(txn.server_timeout)]/%[var(txn.tunnel_timeout)]/%[var(txn.rid)] if { be_name -m end _80 }
-http-after-response set-header x-fast %[var(txn.is_late,0)] if { var(txn.fast) -m found }
-`;
-
-async function start(haproxy: Haproxy, routes: readonly Route[], settings = {}, templateSnippets = {}) {
-  const options = siteOptions(routes, { app: [await echoPort('app')], empty: [] });
-  const shows = {
-    'profile-shows': { template: SHOWS },
-    'base-exit-passed': { template: 'http-request set-var(txn.is_late) int(1)\n' },
-  };
-  const config = { templateSnippets: { ...shows, ...templateSnippets } };
-  const ofLogins = {
-    contents: new Map([discovered(issuer)]),
-    objects: { ...options.objects, certificates: [shared] },
-  };
-  return featureSite(haproxy, { ...options, ...ofLogins, config }, settings, {
-    sharedSecret: 'haptic/https',
-  });
-}
-
-function withSession(name: string, asked: Question): Question {
-  const { cookie, 'x-forwarded-proto': scheme = asked.tls ? 'https' : 'http' } = asked.headers!;
-  if (cookie === undefined) return asked;
-  const session = made({ site: `${scheme}://${name}.test` }, { refreshToken: undefined });
-  return { ...asked, headers: { ...asked.headers, cookie: cookie.replace(SESSION, session) } };
-}
-
-const isFast = ({ headers }: Answer): boolean => headers['x-fast'] !== undefined;
-const isLight = ({ headers }: Answer): boolean => headers['x-fast'] === '0';
-
-function comparable({ status, headers, body, seen }: Answer): unknown {
-  // A second may pass between the answers of the tiers.
-  const waits = {
-    ratelimit: String(headers['ratelimit']).split(';t=')[0],
-    'retry-after': 'retry-after' in headers,
-  };
-  const own = { date: undefined, 'x-fast': undefined, ...waits };
-  const got = seen && {
-    ...seen,
-    headers: { ...seen.headers, 'x-request-id': 'x-request-id' in seen.headers },
-  };
-  return { status, headers: { ...headers, ...own }, got: got ?? body };
 }
 
 test('the random features are all that have fast rules', () => {
@@ -174,16 +129,19 @@ forEachVersion((haproxy) => {
       const routes = randomRoutes(isNewest ? ROUTES : ROUTES / 3, own);
       const questions = fc.sample(question, { seed: own, numRuns: ASKS * routes.length });
       const answers = await compare(routes, settings, questions);
-      expect(answers.filter(isFast).length).toBeGreaterThan(answers.length / 10);
+      const [fast, early] = [answers.filter(isFast).length, answers.filter(isEarly).length];
+      expect(fast).toBeGreaterThan(answers.length / 10);
+      expect(Math.min(early, fast - early)).toBeGreaterThan(0);
     },
   );
 
-  test.each([{ trustedProxies: 'any' }, ...(isNewest ? [{ requestIdHeader: 'X-Trace' }] : [])])(
-    'so does the exit of light routes, with the settings %j',
+  test.each([{ trustedProxies: 'any' }, ...(isNewest ? [{ requestIdHeader: 'X-Trace', limits: { body: 100 } }] : [])])(
+    'so does the early exit, with the settings %j',
     async (settings) => {
-      const routes = randomRoutes(ROUTES / 3, seed, lightFeatures);
-      const questions = fc.sample(lightQuestion, { seed, numRuns: 2 * ASKS * routes.length });
-      const light = (await compare(routes, settings, questions)).filter(isLight);
+      const checked = featuresFrom(fastFeatures).map((features) => ({ ...features, proxyHeaders: true }));
+      const routes = randomRoutes(ROUTES / 2, seed, fc.oneof(lightFeatures, lightFeatures, checked));
+      const questions = fc.sample(usualQuestion, { seed, numRuns: 7 * routes.length });
+      const light = (await compare(routes, settings, questions)).filter(isEarly);
       const proxied = light.filter(({ seen }) => seen?.headers['x-scheme'] !== undefined);
       expect(Math.min(proxied.length, light.length - proxied.length)).toBeGreaterThan(4);
     },
@@ -197,9 +155,31 @@ forEachVersion((haproxy) => {
     const answers = await compare(
       routes,
       {},
-      fc.sample(lightQuestion, { seed, numRuns: ASKS * routes.length }),
+      fc.sample(usualQuestion, { seed, numRuns: ASKS * routes.length }),
     );
-    expect(answers.filter(isLight).length).toBeGreaterThan(4);
+    expect(answers.filter(isEarly).length).toBeGreaterThan(4);
+  });
+
+  test('requests through a load balancer, with a body or with checks leave early', async () => {
+    const light = { proxyHeaders: true, maxBody: { bytes: 10 } };
+    const routes = [
+      route('light', light),
+      route('usual', { ...usual, allow: ['127.0.0.0/8'] }),
+    ];
+    const site = await start(haproxy, routes, { trustedProxies: 'any' });
+    const outcome = async (name: string, asked: object) => {
+      const answer = await site.ask(name, { path: '/api/a', ...asked });
+      const names = ['x-original-forwarded-for', 'x-forwarded-for', 'x-real-ip', 'x-forwarded-port'];
+      return [answer.status, isEarly(answer), ...names.flatMap((one) => answer.seen?.headers[one] ?? [])];
+    };
+    const own = ['127.0.0.1', '127.0.0.1', '80'];
+    const through = (chain: unknown) => ({ headers: { 'x-forwarded-for': chain, 'x-forwarded-port': '1' } });
+    for (const name of ['light', 'usual']) {
+      expect(await outcome(name, through('10.0.0.1'))).toEqual([200, true, '10.0.0.1', ...own]);
+      expect(await outcome(name, through(['a', 'b']))).toEqual([200, false, 'a, b', ...own]);
+      expect(await outcome(name, { method: 'POST', body: 'x'.repeat(10) })).toEqual([200, true, ...own]);
+    }
+    expect(await outcome('light', { method: 'POST', body: 'x'.repeat(11) })).toEqual([413, false]);
   });
 
   test('common features need no Lua, and hold without their entry in the map', async () => {
@@ -249,7 +229,7 @@ forEachVersion((haproxy) => {
       const forged = { 'x-user': 'root', x_user: 'root' };
       for (const answer of [
         await site.ask(name, { headers }),
-        await site.ask(name, { headers, method: 'POST', body: 'not light' }),
+        await site.ask(name, { headers, method: 'POST', body: 'a body' }),
         await site.ask(name, { headers: { ...headers, ...forged } }),
       ]) {
         expect([answer.seen?.headers['x-user'], isFast(answer), answer.headers['x-entries']], name).toEqual([
@@ -284,7 +264,7 @@ forEachVersion((haproxy) => {
       { path: '/?key=own', headers: many },
     ];
     const answers = await Promise.all(questions.map((asked) => site.ask('key', asked)));
-    expect(answers.map((answer) => [answer.status, isLight(answer), isFast(answer)])).toEqual([
+    expect(answers.map((answer) => [answer.status, isEarly(answer), isFast(answer)])).toEqual([
       [200, true, true],
       [200, false, false],
       [200, false, false],
@@ -299,22 +279,48 @@ forEachVersion((haproxy) => {
   });
 
   test.runIf(isNewest)("an operator's ACLs with common names open no guard", async () => {
-    const template = ['light', 'exit', 'proxied', 'fast'].map((name) => `acl ${name} always_true\n`).join('');
+    const template = ['checked', 'exit', 'proxied', 'fast'].map((name) => `acl ${name} always_true\n`).join('');
     const site = await start(haproxy, [route('usual', usual)], {}, { 'frontend-before-own': { template } });
     expect((await askUsual(site, '11.0.0.1')).status).toBe(403);
   });
 
-  test.runIf(isNewest)(
-    'an internal snippet before the fast rules sees the requests of light routes',
-    async () => {
-      const own = { internal: true, template: 'http-request set-header x-own 1\n' };
-      const routes = [route('light', { proxyHeaders: true })];
-      const answer = await (
-        await start(haproxy, routes, {}, { 'frontend-routed-020-own': own })
-      ).ask('light');
-      expect([answer.seen?.headers['x-own'], isFast(answer)]).toEqual(['1', true]);
+  test.runIf(isNewest).each(['frontend-routed-020-own', 'frontend-routed-500-own'])(
+    "an operator's internal snippet %s sees requests and responses",
+    async (name) => {
+      const template = 'http-request set-header x-own 1\nhttp-after-response set-header x-own 2\n';
+      const routes = [route('light', { proxyHeaders: true }), route('plain', {})];
+      const site = await start(haproxy, routes, {}, { [name]: { internal: true, template } });
+      const [light, plain] = [await site.ask('light'), await site.ask('plain')];
+      const seen = [light.seen?.headers['x-own'], light.headers['x-own'], plain.headers['x-own']];
+      expect(seen).toEqual(['1', '2', '2']);
     },
   );
+
+  test.runIf(isNewest)("an operator's rules for the original headers hold for all requests", async () => {
+    const name = 'base-original-headers';
+    const library = parse(await readFile(join(import.meta.dirname, '../../chart/libraries/base.yaml'), 'utf8')) as {
+      templateSnippets: Record<string, { template: string }>;
+    };
+    const text = library.templateSnippets[name]!.template;
+    const own = {
+      replaces: hash('sha256', text).slice(0, 12),
+      template: text.replace('set-header X-Original-Forwarded-For', 'set-header X-Own'),
+    };
+    const routes = [route('light', { proxyHeaders: true })];
+    const site = await start(haproxy, routes, { trustedProxies: 'any' }, { [name]: own });
+    const { seen } = await site.ask('light', from('10.0.0.1'));
+    expect([seen?.headers['x-own'], seen?.headers['x-original-forwarded-for']]).toEqual(['10.0.0.1', undefined]);
+  });
+
+  test.runIf(isNewest)('no request passes the fast checks because its variables have no room', async () => {
+    const snippets = { 'global-own': { template: 'tune.vars.txn-max-size 3000\n' } };
+    const routes = [route('inside', { allow: ['10.0.0.0/8'] })];
+    const site = await start(haproxy, routes, { trustedProxies: 'any' }, snippets);
+    for (let bytes = 1000; bytes < 2600; bytes += 16) {
+      const answer = await site.ask('inside', { headers: { 'x-real': 'a'.repeat(bytes) } });
+      expect(isFast(answer) && answer.status === 200, `${bytes} bytes`).toBe(false);
+    }
+  });
 
   test.runIf(isNewest).each(['frontend-routed-250-own', 'features-timeouts'])(
     "an operator's snippet %s sees the requests of all features",

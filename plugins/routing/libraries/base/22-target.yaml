@@ -28,9 +28,11 @@ templateSnippets:
           http-request set-var(txn.sent) pathq if unusual
           {% endif %}
           http-request set-var(txn.lookup) path,set-var(txn.path)
-          http-request set-var(txn.lookup) path,regsub(//+,/,g),set-var(txn.path) if unusual { pathq,set-var(txn.normal) -m found } { path -m sub // }
+          acl target.doubled path -m sub //
+          acl target.merged acl(!target.doubled)
+          acl target.merged path,regsub(//+,/,g),set-var(txn.path),set-var(txn.lookup) -m found
           {# Not with regsub: it fails when the replacements make a long path longer than HAProxy's buffer, and such a path would miss its rule. #}
-          http-request set-var(txn.lookup) var(txn.path),lua.lookup if unusual { path -m sub % }
+          http-request set-var(txn.lookup) var(txn.path),lua.lookup if unusual { pathq,set-var(txn.normal) -m found } target.merged { path -m sub % }
 
   # Puts back the client's path and query, each unless a rule has changed it.
   base-sent-target:

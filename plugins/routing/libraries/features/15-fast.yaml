@@ -12,18 +12,14 @@ templateSnippets:
       {% entries "fast-features", routing.fastFeatures %}
       {% entries "fast-features", routing.fastSteps %}
           # --- features without Lua
+          {# Only these three give work to the response rules from here on. #}
+          http-after-response allow if !{ var(txn.flags) -m found } !{ var(txn.hsts) -m found } !{ var(txn.fast),param(_responses,|) -m found }
           http-request allow if !{ var(txn.t) -m str _503 } !{ var(txn.secure) -m str yes }
-          http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found }
+          http-request set-var(txn.fast) var(txn.r),map_str({{ path("map", "fast-features") }}) if !{ var(txn.enters_guard) -m found } !{ var(txn.fast_tried) -m found }
           {% include "features-fast-lines" with {rules: routing.fastRules.checks} %}
-          {% include "features-fast-room" with {name: "fast"} %}
-          http-request unset-var(txn.fast) if { var(txn.fast),param(_server,|) -m found } !{ acl(fast.served,fast.fits) } or { var(txn.secure) -m str yes }
-          {% if $byteCount(settings.limits.body) > 0 %}
-          http-request unset-var(txn.fast) if { var(txn.max_body) -m int gt 0 } { req.hdr_val(content-length),sub(txn.max_body) gt 0 }
-          {% endif %}
-          {# The last check, since it changes a request that passes. It may have failed at the exit of light routes. #}
-          acl fast.failed var(txn.fast_step) -m found
-          acl fast.step lua.fast-step -m int 1
-          http-request unset-var(txn.fast) if { var(txn.fast),param(_step,|) -m found } !{ acl(!fast.failed,fast.step) }
+          {% include "features-fast-tests" with {name: "fast"} %}
+          {# The step is last, since it changes a request that passes. #}
+          http-request unset-var(txn.fast) if { var(txn.fast) -m found } !{ acl(!fast.secure,fast.room,fast.small,fast.step) }
           {% include "features-fast-lines" with {rules: routing.fastRules.before} %}
           {% include "features-nginx-headers" with {when: "{ var(txn.fast_proxied) -m found }"} %}
           {% include "features-fast-lines" with {rules: routing.fastRules.after} %}
@@ -41,8 +37,8 @@ templateSnippets:
           {% include "features-fast-lines" with {rules: routing.fastRules.responses} %}
       {% endif %}
 
-  # Defines the ACLs NAME.served and NAME.fits.
-  features-fast-room:
+  # The ACLs NAME.* for the tests that belong to no single feature.
+  features-fast-tests:
     internal: true
     template: |
       {# Lua answers 503 without a server, and 431 if a change does not fit into the buffer. #}
@@ -51,6 +47,21 @@ templateSnippets:
           acl {{ name | word }}.served var(txn.fast),field(1,|),map_str({{ path("map", "spares") }}),nbsrv gt 0
           {% endif %}
           acl {{ name | word }}.fits internal.htx.free gt 4000
+          acl {{ name | word }}.needs-room var(txn.fast),param(_server,|) -m found
+          acl {{ name | word }}.room acl(!{{ name | word }}.needs-room)
+          acl {{ name | word }}.room acl({{ name | word }}.served,{{ name | word }}.fits)
+          acl {{ name | word }}.secure var(txn.secure) -m str yes
+          {% if $byteCount(settings.limits.body) > 0 %}
+          acl {{ name | word }}.limited var(txn.max_body) -m int gt 0
+          acl {{ name | word }}.large req.hdr_val(content-length),sub(txn.max_body) gt 0
+          acl {{ name | word }}.small acl(!{{ name | word }}.limited)
+          acl {{ name | word }}.small acl(!{{ name | word }}.large)
+          {% else %}
+          acl {{ name | word }}.small always_true
+          {% endif %}
+          acl {{ name | word }}.needs-step var(txn.fast),param(_step,|) -m found
+          acl {{ name | word }}.step acl(!{{ name | word }}.needs-step)
+          acl {{ name | word }}.step lua.fast-step -m int 1
 
   features-fast-lines:
     internal: true

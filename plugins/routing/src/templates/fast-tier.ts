@@ -6,19 +6,26 @@ export interface FastTier {
   /** Wildcard hosts, routes without a host, and common conditions. */
   readonly routes: boolean;
   readonly features: boolean;
-  /** The exit of light routes, which stands before all snippets `frontend-routed-*`. */
-  readonly light: boolean;
 }
 
-const ROUTED = /^frontend-routed-(?!(?:100-features|200-ssl|300-features)$)/;
-
-/** Snippets before the fast rules, other than those of which a light route needs nothing. */
-const isEarly = (name: string): boolean =>
-  name < 'frontend-routed-050-fast' &&
-  /^frontend-routed-(?!(?:010-traces|030-forwarded-host|040-rewrites)$)/.test(name);
+/** The shipped snippets `frontend-routed-*`. The fast rules and their early exit are written to skip these, also for responses, and no others. */
+const SHIPPED = [
+  '010-traces',
+  '030-forwarded-host',
+  '040-rewrites',
+  '050-fast',
+  '100-features',
+  '200-ssl',
+  '290-waf',
+  '300-features',
+  '900-rewrites',
+  '950-forwarded-host',
+  '960-cache',
+  '999-fast-responses',
+].map((name) => `frontend-routed-${name}`);
 
 /** The snippets and files whose work the fast rules of features repeat or skip. */
-const OF_FEATURES = /^(?:frontend$|frontend-routed-|(?:global-|section-)?features|ssl-default-redirect$)/;
+const OF_FEATURES = /^(?:frontend$|frontend-routed-|(?:global-|section-)?features|ssl-default-redirect$|base-original-headers$)/;
 
 /**
  * Decides which requests may skip Lua. They also skip the operator's own text, so the tier is off wherever that text would have seen them.
@@ -27,8 +34,8 @@ const OF_FEATURES = /^(?:frontend$|frontend-routed-|(?:global-|section-)?feature
 export function fastTier(config: MergedConfig, setting: JsonObject[string] | undefined = false): FastTier {
   if (typeof setting !== 'boolean')
     throw new Refused([{ where: 'settings.fastTier', message: 'expected true or false' }]);
-  const hasOwnRoutedRules = Object.entries(config.templateSnippets).some(
-    ([name, { internal }]) => ROUTED.test(name) && internal !== true,
+  const hasOwnRoutedRules = Object.keys(config.templateSnippets).some(
+    (name) => name.startsWith('frontend-routed-') && !SHIPPED.includes(name),
   );
   // The fast rules set neither variable.
   const readsVariables = Object.entries(config.templateSnippets).some(
@@ -39,10 +46,8 @@ export function fastTier(config: MergedConfig, setting: JsonObject[string] | und
   const names = config.overrides.map(({ name }) => name);
   const replaces = (pattern: RegExp): boolean =>
     isReplaced(config, ...names.filter((name) => pattern.test(name)));
-  const features = isOn && !readsVariables && !replaces(OF_FEATURES);
   return {
     routes: isOn && !replaces(/^(?:router\.lua$|route-maps$|frontend-routed-)/),
-    features,
-    light: features && !Object.keys(config.templateSnippets).some(isEarly),
+    features: isOn && !readsVariables && !replaces(OF_FEATURES),
   };
 }

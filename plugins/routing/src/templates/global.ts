@@ -52,7 +52,7 @@ export function routingGlobal(
       { name: 'portProxies', doc: 'Ports with trusted proxies of their own: `{portKey, networks}` each.' },
       {
         name: 'fastTier',
-        doc: '`{routes, features, light}`: whether rules of HAProxy may run in place of Lua.',
+        doc: '`{routes, features}`: whether rules of HAProxy may run in place of Lua.',
       },
       {
         name: 'logFormat',

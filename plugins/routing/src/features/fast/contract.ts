@@ -23,6 +23,16 @@ export interface FastRules<Value = unknown> {
   readonly responses?: readonly string[];
   /** Only for shipped features: the feature's function in `features.fast_steps` is the last check, and changes a request that passes. */
   readonly hasStep?: true;
+  /** Only for shipped features: the early exit lacks these rules, and takes no route that needs them. That holds for all of a plugin's. */
+  readonly isLate?: true;
+}
+
+/** A feature with the rules that one version of HAProxy runs. */
+export interface FastFeature {
+  readonly name: string;
+  readonly rules: FastRules;
+  readonly hasSecrets: boolean;
+  readonly isShipped: boolean;
 }
 
 export type FastValues = Readonly<Record<string, string | number | undefined>>;

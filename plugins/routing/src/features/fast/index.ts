@@ -5,6 +5,8 @@ import type { PreparedRoute } from '../../match/prepared-route.ts';
 import type { CompiledFeatures } from '../compile.ts';
 import { registeredFeatures, type FeatureSet } from '../registry.ts';
 import { ROUTE_FIELDS, type RouteFields } from '../route-value.ts';
+import { shippedFeatures } from '../shipped/index.ts';
+import type { FastFeature } from './contract.ts';
 import { ruleText, type FastRuleText } from './rule-text.ts';
 import { asksForStep, valuesText } from './values.ts';
 
@@ -33,7 +35,11 @@ function isValueOf({ flags, fields: own }: CompiledFeatures, fields: RouteFields
 
 /** The rules that this version of HAProxy can run, and a function that gives the entries of a route for them. */
 function tierOf(set: FeatureSet, version: string) {
-  const usable = set.all.filter(({ rules }) => rules && compareVersions(version, rules.since ?? '0') >= 0);
+  const usable = set.all.flatMap((one): readonly FastFeature[] => {
+    const { name, rules, secrets } = one;
+    if (!rules || compareVersions(version, rules.since ?? '0') < 0) return NONE;
+    return [{ name, rules, hasSecrets: secrets !== undefined, isShipped: shippedFeatures.includes(one) }];
+  });
   const shared = perObject((compiled: CompiledFeatures) => valuesText(compiled, compiled.fields, usable));
   const entriesOf = ({ features, tagged, weights, objects }: PreparedRoute): readonly MapEntry[] =>
     [tagged, ...weights.map(({ value }) => value)].flatMap((key) => {

@@ -13,6 +13,8 @@ export const accessLogFeature = defineFeature({
   rules: {
     values: (isOn) => ({ off: isOn ? undefined : '' }),
     edits: ['http-request set-log-level silent if { {{off}} -m found }'],
+    // Few routes have it, and each rule of the exit costs all others.
+    isLate: true,
   },
   explain: (isOn) => `requests are ${isOn ? '' : 'not '}logged`,
 });

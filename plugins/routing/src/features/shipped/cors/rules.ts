@@ -53,7 +53,7 @@ export const rules: FastRules<Cors> = {
     `http-after-response add-header access-control-allow-credentials true if ${IS_ALLOWED} { {{credentials}} -m found }`,
     ...Object.entries(HEADERS).map(
       ([value, name]) =>
-        `http-after-response set-header access-control-${name} %[{{${value}}}] if ${IS_ALLOWED} { {{${value}}} -m found }`,
+        `http-after-response set-header access-control-${name} %[var(txn.fast_text)] if ${IS_ALLOWED} { {{${value}}},set-var(txn.fast_text) -m found }`,
     ),
   ],
 };

@@ -43,6 +43,8 @@ export const rules: FastRules<readonly Rewrite[]> = {
     return NEW_PATH.test(String(values?.['to'])) ? values : undefined;
   },
   checks: {
+    // As a check, this also makes the early exit ask whether the new path may lead to a guard.
+    to: ['{{to}},set-var(txn.fast_to) -m found'],
     from: [
       // A path that the client has spelt otherwise than rules see it, or that a rule has changed, is left to Lua.
       'path,strcmp(txn.path) eq 0',
@@ -50,5 +52,7 @@ export const rules: FastRules<readonly Rewrite[]> = {
       String.raw`'{{from}},concat(>,txn.path),regsub("${CUT}",=\6),set-var(txn.fast_rest)' -m beg =`,
     ],
   },
-  edits: ['http-request set-path %[{{to}}]%[var(txn.fast_rest),bytes(1)] if { {{to}} -m found }'],
+  edits: [
+    'http-request set-path %[var(txn.fast_to)]%[var(txn.fast_rest),bytes(1)] if { var(txn.fast_to) -m found } { var(txn.fast) -m found }',
+  ],
 };

@@ -8,8 +8,8 @@ export const tracePercentFeature = defineFeature({
   schema: z.number().min(0).max(100),
   guards: false,
   stage: 'prepare',
-  // The snippet "frontend-routed-010-traces" reads the value from a map of its own, before both tiers. A light route would miss it.
-  rules: { values: () => ({ on: '' }) },
+  // The snippet "frontend-routed-010-traces" reads the value from a map of its own, before both tiers.
+  rules: { values: () => ({ on: '' }), isLate: true },
   enforce: enforcedWins,
   explain: (percent) =>
     percent === 0 ? 'requests get no spans' : `${percent} % of the requests start a trace`,
