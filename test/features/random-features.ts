@@ -1,5 +1,12 @@
 import { hash } from 'node:crypto';
-import { registeredFeatures, type Features, type HeaderEdit, type PathPattern, type Rewrite, type Text } from '@haptic/routing';
+import {
+  registeredFeatures,
+  type Features,
+  type HeaderEdit,
+  type PathPattern,
+  type Rewrite,
+  type Text,
+} from '@haptic/routing';
 import * as fc from 'fast-check';
 import { seconds, sharedKey, signed } from './issuer.ts';
 import { oidc } from './session-cookies.ts';
@@ -228,7 +235,11 @@ const withoutChecks = Object.entries(fastFeatures).filter(([name]) => {
 
 /** Features that check at most the body, half of them with the headers of nginx. */
 export const lightFeatures: fc.Arbitrary<Features> = fc
-  .tuple(featuresFrom(Object.fromEntries(withoutChecks)), partial({ maxBody: fastFeatures.maxBody }), fc.boolean())
+  .tuple(
+    featuresFrom(Object.fromEntries(withoutChecks)),
+    partial({ maxBody: fastFeatures.maxBody }),
+    fc.boolean(),
+  )
   .map(([features, limit, proxyHeaders]) => ({ ...features, ...limit, proxyHeaders }));
 
 /** The headers that the rules for nginx's headers remove, replace or keep, and near relatives. */

@@ -11,7 +11,12 @@ http-after-response set-header x-limits %[var(txn.server_timeout)]/%[var(txn.tun
 http-after-response set-header x-fast %[var(txn.is_late,0)] if { var(txn.fast) -m found }
 `;
 
-export async function start(haproxy: Haproxy, routes: readonly Route[], settings = {}, templateSnippets = {}) {
+export async function start(
+  haproxy: Haproxy,
+  routes: readonly Route[],
+  settings = {},
+  templateSnippets = {},
+) {
   const options = siteOptions(routes, { app: [await echoPort('app')], empty: [] });
   const shows = {
     'profile-shows': { template: SHOWS },

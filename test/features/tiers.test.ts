@@ -24,14 +24,7 @@ import {
 } from './random-features.ts';
 import { from, set } from './row.ts';
 import { oidc } from './session-cookies.ts';
-import {
-  route,
-  siteOptions,
-  to,
-  type Answer,
-  type FeatureSite,
-  type Question,
-} from './site.ts';
+import { route, siteOptions, to, type Answer, type FeatureSite, type Question } from './site.ts';
 import { comparable, isEarly, isFast, start, withSession } from './tier-site.ts';
 
 const ROUTES = isSoak ? 2000 : 120;
@@ -135,17 +128,17 @@ forEachVersion((haproxy) => {
     },
   );
 
-  test.each([{ trustedProxies: 'any' }, ...(isNewest ? [{ requestIdHeader: 'X-Trace', limits: { body: 100 } }] : [])])(
-    'so does the early exit, with the settings %j',
-    async (settings) => {
-      const checked = featuresFrom(fastFeatures).map((features) => ({ ...features, proxyHeaders: true }));
-      const routes = randomRoutes(ROUTES / 2, seed, fc.oneof(lightFeatures, lightFeatures, checked));
-      const questions = fc.sample(usualQuestion, { seed, numRuns: 7 * routes.length });
-      const light = (await compare(routes, settings, questions)).filter(isEarly);
-      const proxied = light.filter(({ seen }) => seen?.headers['x-scheme'] !== undefined);
-      expect(Math.min(proxied.length, light.length - proxied.length)).toBeGreaterThan(4);
-    },
-  );
+  test.each([
+    { trustedProxies: 'any' },
+    ...(isNewest ? [{ requestIdHeader: 'X-Trace', limits: { body: 100 } }] : []),
+  ])('so does the early exit, with the settings %j', async (settings) => {
+    const checked = featuresFrom(fastFeatures).map((features) => ({ ...features, proxyHeaders: true }));
+    const routes = randomRoutes(ROUTES / 2, seed, fc.oneof(lightFeatures, lightFeatures, checked));
+    const questions = fc.sample(usualQuestion, { seed, numRuns: 7 * routes.length });
+    const light = (await compare(routes, settings, questions)).filter(isEarly);
+    const proxied = light.filter(({ seen }) => seen?.headers['x-scheme'] !== undefined);
+    expect(Math.min(proxied.length, light.length - proxied.length)).toBeGreaterThan(4);
+  });
 
   test.runIf(isNewest)('and so does that exit after a step', async () => {
     const { apiKey, jwt, oidc } = fastFeatures;
@@ -162,10 +155,7 @@ forEachVersion((haproxy) => {
 
   test('requests through a load balancer, with a body or with checks leave early', async () => {
     const light = { proxyHeaders: true, maxBody: { bytes: 10 } };
-    const routes = [
-      route('light', light),
-      route('usual', { ...usual, allow: ['127.0.0.0/8'] }),
-    ];
+    const routes = [route('light', light), route('usual', { ...usual, allow: ['127.0.0.0/8'] })];
     const site = await start(haproxy, routes, { trustedProxies: 'any' });
     const outcome = async (name: string, asked: object) => {
       const answer = await site.ask(name, { path: '/api/a', ...asked });
@@ -279,7 +269,9 @@ forEachVersion((haproxy) => {
   });
 
   test.runIf(isNewest)("an operator's ACLs with common names open no guard", async () => {
-    const template = ['checked', 'exit', 'proxied', 'fast'].map((name) => `acl ${name} always_true\n`).join('');
+    const template = ['checked', 'exit', 'proxied', 'fast']
+      .map((name) => `acl ${name} always_true\n`)
+      .join('');
     const site = await start(haproxy, [route('usual', usual)], {}, { 'frontend-before-own': { template } });
     expect((await askUsual(site, '11.0.0.1')).status).toBe(403);
   });
@@ -298,7 +290,9 @@ forEachVersion((haproxy) => {
 
   test.runIf(isNewest)("an operator's rules for the original headers hold for all requests", async () => {
     const name = 'base-original-headers';
-    const library = parse(await readFile(join(import.meta.dirname, '../../chart/libraries/base.yaml'), 'utf8')) as {
+    const library = parse(
+      await readFile(join(import.meta.dirname, '../../chart/libraries/base.yaml'), 'utf8'),
+    ) as {
       templateSnippets: Record<string, { template: string }>;
     };
     const text = library.templateSnippets[name]!.template;
@@ -309,7 +303,10 @@ forEachVersion((haproxy) => {
     const routes = [route('light', { proxyHeaders: true })];
     const site = await start(haproxy, routes, { trustedProxies: 'any' }, { [name]: own });
     const { seen } = await site.ask('light', from('10.0.0.1'));
-    expect([seen?.headers['x-own'], seen?.headers['x-original-forwarded-for']]).toEqual(['10.0.0.1', undefined]);
+    expect([seen?.headers['x-own'], seen?.headers['x-original-forwarded-for']]).toEqual([
+      '10.0.0.1',
+      undefined,
+    ]);
   });
 
   test.runIf(isNewest)('no request passes the fast checks because its variables have no room', async () => {

@@ -25,7 +25,8 @@ const SHIPPED = [
 ].map((name) => `frontend-routed-${name}`);
 
 /** The snippets and files whose work the fast rules of features repeat or skip. */
-const OF_FEATURES = /^(?:frontend$|frontend-routed-|(?:global-|section-)?features|ssl-default-redirect$|base-original-headers$)/;
+const OF_FEATURES =
+  /^(?:frontend$|frontend-routed-|(?:global-|section-)?features|ssl-default-redirect$|base-original-headers$)/;
 
 /**
  * Decides which requests may skip Lua. They also skip the operator's own text, so the tier is off wherever that text would have seen them.
