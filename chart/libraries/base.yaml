@@ -230,8 +230,8 @@ templateSnippets:
           {% include "base-error-pages" %}
           {% include "base-access-log" %}
           {% include "base-request-id" %}
-          {# Some applications read "post" as POST, which a guard for that method would miss. #}
-          http-request deny deny_status 405 if !{ method GET POST } { method -m reg ^CONNECT$|[a-z] }
+          {# Some applications read "post" as POST, which a guard for that method would miss. HAProxy 3.4 takes no pattern for "method". #}
+          http-request deny deny_status 405 if !{ method GET POST } { internal.htx_blk.start_line(first) -m reg ^CONNECT[^!-~]|^[!-~]*[a-z] }
           {% include "base-client-headers" %}
           {% include "client-address" %}
           {% include "base-normalise" %}
