@@ -1773,8 +1773,9 @@ files:
       -- The entry of a withdrawn key stays for some time; entries.ts has the formats.
       local function consumer_of(list, digest)
         local consumer = consumers:lookup(list .. "|" .. digest)
-        local present = consumer and consumers:lookup(list .. "|" .. digest:sub(1, 1))
-        return present and (present == "*" or present:find(digest:sub(2, 9), 1, true)) and consumer
+        -- During an upgrade, a controller of release 0.6 may render this file. It writes no such lists.
+        local present = consumer and consumers:lookup(list .. "|" .. digest:sub(1, 1)) or "*"
+        return (present == "*" or present:find(digest:sub(2, 9), 1, true)) and consumer
       end
 
       function F.check_api_key(r, check)

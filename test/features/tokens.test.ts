@@ -1,7 +1,10 @@
 import { createHmac, createPublicKey, generateKeyPairSync, hash, sign } from 'node:crypto';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Features } from '@haptic/routing';
 import { beforeAll, expect, test } from 'vitest';
+import { listId } from '../../plugins/routing/src/features/shipped/api-key/index.ts';
+import { runtimeCommand } from '../haproxy/runtime-command.ts';
 import { forEachVersion } from '../haproxy/versions.ts';
 import { bearer, jwks, seconds, sharedKey, signed, signingKey, type SigningKey } from './issuer.ts';
 import { routesOf, testRows, type Rows } from './row.ts';
@@ -199,6 +202,7 @@ const apiKeys = [
   { sha256: hash('sha256', annKey), consumer: 'Ann Lée' },
   { sha256: hash('sha256', otherKey) },
 ];
+const listed = { keys: apiKeys, secret: 'shop/listed' };
 const withKey = (key: string, more = {}) => ({ headers: { 'x-api-key': key, ...more } });
 const unknown = { status: 401 };
 
@@ -471,7 +475,12 @@ function invalid(name: string, features: Features, warning: string): Rows {
 forEachVersion((haproxy) => {
   let site: FeatureSite;
   beforeAll(async () => {
-    const routes = [...routesOf(rows), route('api', { jwt }), route('exact', { jwt: { ...jwt, leeway: 0 } })];
+    const routes = [
+      ...routesOf(rows),
+      route('api', { jwt }),
+      route('listed', { apiKey: listed }),
+      route('exact', { jwt: { ...jwt, leeway: 0 } }),
+    ];
     site = await featureSite(haproxy, siteOptions(routes, { app: [await echoPort('app')] }));
   });
   const statusOf = async (text: string, host = 'api') => (await site.ask(host, bearer(text))).status;
@@ -515,6 +524,16 @@ forEachVersion((haproxy) => {
     await statusOf(text, 'exact');
     await delay(exp * 1000 - Date.now() + 50);
     expect(await statusOf(text, 'exact')).toBe(401);
+  });
+
+  test('an API key needs its place in the list of present keys, unless a former controller has written none', async () => {
+    const list = `maps/features-users.map ${listId(listed)}|${apiKeys[0]!.sha256[0]}`;
+    const after = async (command: string) => {
+      await runtimeCommand(join(site.dir, 'worker.sock'), command);
+      return (await site.ask('listed', withKey(annKey))).status;
+    };
+    expect([await after(`set map ${list} =`), await after(`del map ${list}`)]).toEqual([401, 200]);
+    expect((await site.ask('listed', withKey('other'))).status).toBe(401);
   });
 
   test('no file has an API key, and only a secret one has its digest or a shared secret', () => {
