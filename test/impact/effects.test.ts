@@ -119,6 +119,17 @@ test.for<[string, KubeObject, Partial<Shape>, string]>([
     ambiguous,
     UNKNOWN,
   ],
+  [
+    'an ambiguous path, and a first route that is closed',
+    ingress('closed', {
+      namespace,
+      host: '*.apps.test',
+      paths: { '/admin': 'web' },
+      annotations: { 'haproxy-haptic.org/auth-secret': 'missing' },
+    }),
+    { ...ambiguous, host: 'a.apps.test' },
+    UNKNOWN,
+  ],
   ['an ambiguous path, and a dropped guard', rule('admin', '/admin'), ambiguous, UNKNOWN],
 ])('%s', async ([, changed, shape, expected]) => {
   expect(await effects(changed, shape)).toBe(expected);

@@ -1,10 +1,11 @@
 import type { Shape, Shapes } from '@haptic/agent/protocol';
 import { perObject } from '@haptic/collections';
 import { Regexes, type Outcome, type Served } from '@haptic/inspect/why';
-import { coveringKeys, guardsOf, servedRoute, type Route } from '@haptic/routing';
+import { coveringKeys, servedRoute, type Route, type Table } from '@haptic/routing';
 import type { Comparison } from '../compare.ts';
-import { rulesOf, segmentsOf } from '../sample/rules.ts';
+import { rulesOf } from '../sample/rules.ts';
 import { differencesOf, type Difference, type Result } from './differences.ts';
+import { touchesGuards } from './readings.ts';
 import { judgesIds, likenessOf, plainRequest, requestsOf, walkRequest, type HostRoutes } from './requests.ts';
 import { ruleText } from './wording.ts';
 
@@ -46,17 +47,21 @@ export interface Impact {
   readonly isWhole: boolean;
 }
 
-/** The routes that may serve a host, those of the most specific pattern first. */
-function routesAt(served: Served, listener: string, host: string): readonly Route[] {
+/** The tables that may serve a host, those of the most specific pattern first. */
+function tablesAt(served: Served, listener: string, host: string): readonly Table[] {
   return coveringKeys({ kind: 'exact', name: host })
     .flatMap((key) => served.tablesOf(key))
-    .filter(({ name }) => name.startsWith(`${listener}/`))
-    .flatMap(({ routes }) => routes.map(({ route }) => route));
+    .filter(({ name }) => name.startsWith(`${listener}/`));
 }
+
+const routesOf = (tables: readonly Table[]): readonly Route[] =>
+  tables.flatMap(({ routes }) => routes.map(({ route }) => route));
 
 interface Site extends HostRoutes {
   readonly label: string;
   readonly namespaces: readonly string[];
+  /** Whether the host may refuse a path with several readings, before or after. */
+  readonly comparesReadings: boolean;
   /** Whether the change may alter which paths with several readings get 400. */
   readonly altersReadings: () => boolean;
   /** The outcomes before and after, by `likenessOf`. */
@@ -64,7 +69,8 @@ interface Site extends HostRoutes {
 }
 
 function siteOf({ before, after }: Comparison, listener: string, host: string): Site {
-  const [old, next] = [routesAt(before, listener, host), routesAt(after, listener, host)];
+  const [oldTables, nextTables] = [tablesAt(before, listener, host), tablesAt(after, listener, host)];
+  const [old, next] = [routesOf(oldTables), routesOf(nextTables)];
   const routes = [...new Set([...old, ...next])];
   const label = [next[0], old[0]]
     .flatMap((route) => (route ? servedRoute(route).host : []))
@@ -78,27 +84,18 @@ function siteOf({ before, after }: Comparison, listener: string, host: string): 
   );
   let alters: boolean | undefined;
   const altersReadings = () =>
-    (alters ??= before.input.config !== after.input.config || touchesGuards(old, next));
-  return { routes, picky, named: rulesOf(old), label, namespaces, altersReadings, walked: new Map() };
-}
-
-/** Whether a route with features comes, goes or changes, or another that may hide a part of such a route. */
-function touchesGuards(old: readonly Route[], next: readonly Route[]): boolean {
-  const keyOf = (route: Route): string =>
-    JSON.stringify([route.host, route.path, route.conditions, route.origin.object.namespace, route.features]);
-  const [had, has] = [old, next].map((side) => new Set(side.map(keyOf)));
-  const routes = [...old, ...next];
-  const featured = routes.filter(({ features }) => features !== undefined);
-  const mayHide = (one: Route, other: Route): boolean =>
-    [one, other].some(({ path }) => path.kind === 'regex') ||
-    servedRoute(one).host !== servedRoute(other).host ||
-    segmentsOf(one)
-      .join('/')
-      .toLowerCase()
-      .startsWith(segmentsOf(other).join('/').toLowerCase().replace(/\/$/, ''));
-  return routes.some(
-    (one) => had!.has(keyOf(one)) !== has!.has(keyOf(one)) && featured.some((other) => mayHide(one, other)),
-  );
+    (alters ??= before.input.config !== after.input.config || touchesGuards(oldTables, nextTables));
+  const comparesReadings = [...oldTables, ...nextTables].some(({ security }) => security);
+  return {
+    routes,
+    picky,
+    named: rulesOf(old),
+    label,
+    namespaces,
+    comparesReadings,
+    altersReadings,
+    walked: new Map(),
+  };
 }
 
 const contentOf = perObject(({ path, conditions, targets, features }: Route) =>
@@ -185,9 +182,7 @@ function effectsOf(
 ): readonly Effect[] {
   const { requests, isWhole } = requestsOf(shape, site);
   // Beside guards such a path may get 400, by a spelling that the sample lacks.
-  const mayBeRefused =
-    shape.isAmbiguous === true &&
-    site.routes.some(({ features }) => features && guardsOf(features).length > 0);
+  const mayBeRefused = shape.isAmbiguous === true && site.comparesReadings;
   let isKnown = isWhole;
   let isMoved = false;
   let from: string | undefined;
