@@ -8,8 +8,9 @@ const claimsOf = (tables: readonly Table[]): readonly Route[] =>
 const mayGuard = ({ security, features, targets }: Route): boolean =>
   security === true || features !== undefined || targets.some((target) => target.features !== undefined);
 
-function keyOf({ origin, targets, age: _, ...rest }: Route): string {
-  return JSON.stringify([origin.object.namespace, rest, targets.map(({ features }) => features)]);
+function keyOf(route: Route): string {
+  const targets = route.targets.map(({ features }) => features);
+  return JSON.stringify({ ...route, origin: route.origin.object.namespace, targets, age: undefined });
 }
 
 const pathOf = (route: Route): string => segmentsOf(route).join('/').toLowerCase();
