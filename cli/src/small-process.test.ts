@@ -5,18 +5,13 @@ const none = { execArgv: [], nodeOptions: '' };
 
 test('processes that live long start over once, with what their kind needs', () => {
   for (const command of ['agent', 'run']) {
-    const flags = missingFlags(command, 'dist/main.js', none);
+    const flags = missingFlags(command, none);
     expect(flags, command).not.toEqual([]);
-    expect(missingFlags(command, 'dist/main.js', { ...none, execArgv: flags }), command).toEqual([]);
+    expect(missingFlags(command, { ...none, execArgv: flags }), command).toEqual([]);
   }
   for (const command of ['up', 'render', '--help', 'constructor', undefined]) {
-    expect(missingFlags(command, 'dist/main.js', none), command).toEqual([]);
+    expect(missingFlags(command, none), command).toEqual([]);
   }
-});
-
-test('sources are read by WebAssembly, which lite mode does not have', () => {
-  expect(missingFlags('agent', 'dist/main.js', none)).toContain('--lite-mode');
-  expect(missingFlags('agent', 'src/main.ts', none)).not.toContain('--lite-mode');
 });
 
 test.each([
@@ -24,10 +19,10 @@ test.each([
   [{ ...none, execArgv: ['--max_semi_space_size=64'] }],
   [{ ...none, nodeOptions: ' --enable-source-maps  --max-semi-space-size=64' }],
 ])('what an operator has set stays: %j', (settings) => {
-  expect(missingFlags('run', 'dist/main.js', settings).join()).not.toContain('semi-space');
+  expect(missingFlags('run', settings).join()).not.toContain('semi-space');
 });
 
 test('a heap of a given size grows as Node.js decides', () => {
   const settings = { ...none, nodeOptions: '--max-old-space-size=2048' };
-  expect(missingFlags('run', 'dist/main.js', settings).join()).not.toMatch(/growing|old-space/);
+  expect(missingFlags('run', settings).join()).not.toMatch(/growing|old-space/);
 });

@@ -7,12 +7,12 @@ interface Memory {
 }
 
 /**
- * One agent runs beside each HAProxy, so memory matters more than speed: no compiled code and little garbage. Large
- * messages arrive in pieces of 64 KiB. malloc is told to mmap each of these, because in the heap they would leave holes
+ * One agent runs beside each HAProxy, so it keeps little garbage. It works for each request, so V8 may compile, though not with its largest
+ * compiler. Large messages arrive in pieces of 64 KiB. malloc is told to mmap each of these, because in the heap they would leave holes
  * that are never returned.
  */
 const AGENT: Memory = {
-  flags: ['--lite-mode', '--max-semi-space-size=1', '--expose-gc'],
+  flags: ['--optimize-for-size', '--max-opt=2', '--max-semi-space-size=1', '--expose-gc'],
   env: { MALLOC_ARENA_MAX: '1', MALLOC_TRIM_THRESHOLD_: '131072', MALLOC_MMAP_THRESHOLD_: '32768' },
 };
 
@@ -40,19 +40,14 @@ const COMMANDS: ReadonlyMap<string, Memory> = new Map([
 interface Given {
   readonly execArgv: readonly string[];
   readonly nodeOptions: string;
-  readonly hasPlugins?: boolean;
 }
 
 /** The command's Node.js memory flags that the operator has not set. */
 export function missingFlags(
   command: string | undefined,
-  main: string,
-  { execArgv, nodeOptions, hasPlugins = false }: Given,
+  { execArgv, nodeOptions }: Given,
 ): readonly string[] {
   const given = new Set([...execArgv, ...nodeOptions.split(/\s+/)].map(nameOf));
-  // Skip `--lite-mode` when running from source: it disables WebAssembly, which Node.js needs to strip types.
-  // Plugins may need WebAssembly too, for example for `fetch`.
-  if (main.endsWith('.ts') || hasPlugins) given.add('--lite-mode');
   // Omit our old-generation flags if the operator sets a heap size: on the command line they would win over the operator's NODE_OPTIONS.
   if (given.has('--max-old-space-size')) for (const flag of OLD_GENERATION) given.add(nameOf(flag));
   if (given.has('--max-semi-space-size')) given.add('--min-semi-space-size');
@@ -72,11 +67,9 @@ export function becomeSmall(main: string, args: readonly string[]): void {
   const [command] = args;
   // Disable Buffer pooling: each small, long-lived buffer of a render would pin a whole 64 KiB pool.
   if (command === 'run') Buffer.poolSize = 0;
-  const flags = missingFlags(command, main, {
+  const flags = missingFlags(command, {
     execArgv: process.execArgv,
     nodeOptions: process.env['NODE_OPTIONS'] ?? '',
-    hasPlugins:
-      'HAPTIC_AGENT_HOST_CONFIG' in process.env || args.some((arg) => arg.startsWith('--host-config')),
   });
   if (process.execve === undefined || flags.length === 0) return;
   const env = { ...COMMANDS.get(command!)!.env, ...process.env };

@@ -29,7 +29,10 @@ const proxies = {
     startHaptic(setup, { traffic: { metrics: false }, requestShapes: false }),
   [BY_HAND]: startHandWritten,
   [SAME_WORK]: startSameWork,
-  ...(VERSION === '3.4' && { 'HAProxy, values in maps': startFloor }),
+  ...(VERSION === '3.4' && {
+    'HAProxy, values in maps': startFloor,
+    'HAProxy, maps and a record': (setup: Setup) => startFloor(setup, true),
+  }),
   nginx: startNginx,
   Traefik: startTraefik,
 };

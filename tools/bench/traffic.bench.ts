@@ -32,8 +32,8 @@ export async function run([count = 3_000]: readonly number[] = []): Promise<read
       countedSite(haproxy, { objects, config: { settings: { traffic: { metrics } } } });
     const [off, on] = [await start(false), await start(true)];
     const agent = (await pidsOf(on, ' agent '))[0]!;
-    if (!readFileSync(`/proc/${agent}/cmdline`, 'utf8').includes('--lite-mode'))
-      throw new Error('the agent runs with a compiler');
+    if (!readFileSync(`/proc/${agent}/cmdline`, 'utf8').includes('--optimize-for-size'))
+      throw new Error('the agent runs without its settings for memory');
 
     const costOf = (site: CountedSite): Promise<number> => {
       const pids = async () => [

@@ -8,7 +8,7 @@ import type { Login } from './question.ts';
 
 const LARGEST_ANSWER = 256 * 1024;
 
-/** Sends requests only to hosts and addresses that the operator allows, and follows no redirect. Not by `fetch`, which needs WebAssembly. */
+/** Sends requests only to hosts and addresses that the operator allows, and follows no redirect. Not by `fetch`, which takes no `lookup`. */
 export function guardedFetch({ allowHosts, allowAddresses }: Login): CustomFetch {
   return async (address, { method, headers, body, signal }) => {
     const [url, addresses] = [new URL(address), new AddressRules(allowAddresses)];

@@ -27,7 +27,7 @@ const FIELDS: Readonly<Record<string, readonly [number, Kind]>> = {
 /** Fields with another number in these messages. */
 const FIRST_FIELD: Readonly<Record<string, string>> = { resource: 'attributes', scope: 'name' };
 
-/** The bytes of a message as a text with one character for each: without a compiler, joining texts is much faster than filling buffers. */
+/** The bytes of a message as a text with one character for each: joining texts needs no buffer for each nested message. */
 export function protobuf(message: Message, parent = ''): string {
   let bytes = '';
   for (const name in message) {

@@ -43,7 +43,6 @@ export function recordText(line: string): string | undefined {
 }
 
 export function readRecord(line: string): TrafficRecord | undefined {
-  // By index: the agent runs without a compiler, where destructuring is slow.
   const field = recordText(line)?.split(' ', FIELDS + 1);
   if (field === undefined || field.length < FIELDS) return undefined;
   const isConnection = field[1]![0] === 'c';

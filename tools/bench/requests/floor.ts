@@ -79,11 +79,18 @@ const IDLE = {
 };
 const idle = (count: number): string => '  http-request deny if { var(txn.never) -m found }\n'.repeat(count);
 
+/** The least that metrics by route need: one line for each request, in memory. No program reads it. */
+const RECORD = `
+  log ring@records format raw local7
+  log-format "%[var(txn.route)] %ST %HM %ts %Tc %Tr %Ta %U %B"
+ring records
+  size 1048576`;
+
 /**
  * The floor for HAPTIC's cost: the same work by the fewest rules that are the same for all routes, with their values in maps. They
  * know only these shapes and trust their maps. A rate is nginx's bucket. All other work is there as the cheapest rule that does not apply. HAProxy 3.4 only.
  */
-export function startFloor(setup: Setup): Promise<Proxy> {
+export function startFloor(setup: Setup, hasRecord = false): Promise<Proxy> {
   return startPeer(setup, (dir, ports) => {
     const map = (name: string): string => join(dir, `${name}.map`);
     const config = `
@@ -135,7 +142,7 @@ ${only(SAME_WORK.dialect, 'proxied')}
   http-request set-var(txn.origin) req.fhdr(origin)
   http-request set-path /%[path,bytes(txn.cut)] if { var(txn.id),map_str_int(${map('cuts')}),set-var(txn.cut) -m found }
   http-after-response set-headers-bin var(txn.id),concat(|,txn.origin),map_str(${map('origins')}),b64dec if { var(txn.origin) -m found }
-  use_backend %[var(txn.route),field(1,|)]
+  use_backend %[var(txn.route),field(1,|)]${hasRecord ? RECORD : ''}
 frontend ask
   bind unix@${dir}/ask
   default_backend web
