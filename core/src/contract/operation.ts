@@ -81,8 +81,7 @@ export type ServerOperation =
 export type BackendOperation =
   /**
    * `add backend NAME from PROFILE mode MODE guid GUID`, the servers as by `server.add`, and `publish backend`. The
-   * worker must know the `defaults` profile. If the removal of a backend with this name is deferred, and profile, mode
-   * and guid are equal, the backend is published again with the new servers. Otherwise the removal finishes first.
+   * worker must know the `defaults` profile. If the removal of a backend with this name is deferred, it finishes first.
    */
   | {
       readonly op: 'backend.add';
