@@ -456,6 +456,7 @@ validationTests:
       ingress: { listeners: [i80] }
       defaultBackend: ''
       ssl: { listeners: { i80-tls: { bind: ':443' } }, defaultCertificate: '' }
+      annotations: { tcpPorts: { '61001': { namespace: shop, bind: ':61001' }, '61002': { namespace: shop, bind: ':61002' } } }
       # The address of the firewall leads to the test's own HAProxy, which gives no verdict.
       readiness: { bind: '127.0.0.1:8404' }
       features: { callTimeout: 10s, waf: { agent: '127.0.0.1:8404', timeout: 20ms } }
@@ -517,6 +518,10 @@ validationTests:
             metadata: { name: edited, namespace: shop, annotations: { haproxy-haptic.org/rewrite-regex: '^/api/(.*) /v2/$1', haproxy-haptic.org/response-headers: 'x-shop: open', haproxy-haptic.org/cors-origins: '*' } } }
         - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: relayed.test, http: *web }] },
             metadata: { name: relayed, namespace: shop, annotations: { haproxy-haptic.org/bandwidth: '10M', haproxy-haptic.org/cookie: 'pod' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: tcp-inside.test, http: *web }] },
+            metadata: { name: tcp-inside, namespace: shop, annotations: { haproxy-haptic.org/tcp-port: '61001', haproxy-haptic.org/allow-list: '127.0.0.0/8' } } }
+        - { apiVersion: networking.k8s.io/v1, kind: Ingress, spec: { ingressClassName: haptic, rules: [{ host: tcp-outside.test, http: *web }] },
+            metadata: { name: tcp-outside, namespace: shop, annotations: { haproxy-haptic.org/tcp-port: '61002', haproxy-haptic.org/allow-list: '192.0.2.0/24' } } }
     assertions:
       - { type: haproxy_valid }
       - { type: routes, request: { host: inside.test, path: / }, expect: { served: true }, needs: &features { frontend: frontend-routed- } }
@@ -556,3 +561,5 @@ validationTests:
       - { type: routes, request: { host: moved.test, path: / }, expect: { redirect: 'https://shop.test/new' }, needs: *features }
       - { type: routes, request: { host: edited.test, path: '/api/cart?id=1', headers: { origin: 'https://a.test' } }, expect: { forwarded: '/v2/cart?id=1', headers: { x-shop: open, access-control-allow-origin: '*' } }, needs: *features }
       - { type: routes, request: { host: relayed.test, path: /cart }, expect: { forwarded: /cart }, needs: *features }
+      - { type: routes, request: { bind: ':61001', path: / }, expect: { served: true }, needs: { frontend: frontend-routed-, section-annotations-tcp: bind } }
+      - { type: routes, request: { bind: ':61002', host: tcp-outside.test, path: / }, expect: { served: false }, needs: { section-annotations-tcp: bind } }

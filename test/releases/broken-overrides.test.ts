@@ -28,6 +28,7 @@ forEachVersion((haproxy) => {
     ['features-waf', undefined, '', 'firewall.test/:'],
     ['features-access.lua', 'not F.is_from(r, ranges) and', 'false and', 'inside.test/admin:'],
     ['features-access.lua', 'if status < 300 then', 'if status < 500 then', 'refused.test/:'],
+    ['annotations-tcp-sources', undefined, '', 'tcp-outside.test/:'],
     ['ssl-client-check', undefined, '', 'https://mutual.test/:'],
   ] as const)('an override that breaks %s fails a test', async ([name, from, to, request]) => {
     const { failures } = await trial.validate(edited('0.3.2', name, from, to), only);
