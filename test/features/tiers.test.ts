@@ -309,14 +309,13 @@ forEachVersion((haproxy) => {
     ]);
   });
 
-  test.runIf(isNewest)('no request passes the fast checks because its variables have no room', async () => {
-    const snippets = { 'global-own': { template: 'tune.vars.txn-max-size 3000\n' } };
+  test.runIf(isNewest)('a limit of variables that headers could fill is refused', async () => {
     const routes = [route('inside', { allow: ['10.0.0.0/8'] })];
-    const site = await start(haproxy, routes, { trustedProxies: 'any' }, snippets);
-    for (let bytes = 1000; bytes < 2600; bytes += 16) {
-      const answer = await site.ask('inside', { headers: { 'x-real': 'a'.repeat(bytes) } });
-      expect(isFast(answer) && answer.status === 200, `${bytes} bytes`).toBe(false);
-    }
+    const limited = (line: string) => start(haproxy, routes, {}, { 'global-own': { template: `${line}\n` } });
+    for (const line of ['tune.vars.txn-max-size 3000', 'tune.vars.global-max-size 100000000'])
+      await expect(limited(line)).rejects.toThrow(`templateSnippets.global-own: with "${line}"`);
+    const site = await limited('tune.vars.txn-max-size 1000000');
+    expect((await site.ask('inside', { headers: { 'x-real': 'a'.repeat(30_000) } })).status).toBe(403);
   });
 
   test.runIf(isNewest).each(['frontend-routed-250-own', 'features-timeouts'])(

@@ -50,6 +50,7 @@ import { masterKeys } from './shipped/oidc/master-keys.ts';
 import { SourceLists } from './shipped/source-lists/source-lists.ts';
 import { firewallOf, wafSettings, type Firewall } from './shipped/waf/settings.ts';
 import { mayWarn, notIncludedWarning, warningsOf, type Permissions } from './warnings.ts';
+import { requireRoomForVariables } from './variable-room.ts';
 
 /** `routing.features` in templates. */
 export interface RoutingFeatures extends CredentialEntries {
@@ -125,6 +126,7 @@ function optionsOf(config: MergedConfig, settings: JsonObject, watchesPods: bool
     throw new Refused(
       error.issues.map(({ path, message }) => ({ where: `settings.${path.join('.')}`, message })),
     );
+  if (hasLibrary) requireRoomForVariables(config);
   const externalNames = settings['externalNames'] === true;
   const { otherNamespaces, passwordHashes = { namespace: 0, total: 0 } } = data.features ?? {};
   const listedServices = Array.isArray(otherNamespaces) ? otherNamespaces : NONE;
