@@ -15,7 +15,7 @@ const root = join(import.meta.dirname, '../..');
 const cache = join(root, 'node_modules/.cache/programs');
 
 /**
- * Runs the command line without a restart of Node.js for settings that reduce memory: without compiled code an agent takes twice the
+ * Runs the command line without a restart of Node.js for settings that reduce memory, which cost
  * processor time. Children of `haptic up` have these settings.
  */
 const START = `#!/usr/bin/env node
