@@ -25,7 +25,7 @@ test("random texts are refused and read as by json.lua", function()
     local at = math.random(#text)
     if round % 2 == 0 then text = text:sub(1, at - 1) .. any(SIGNS) .. text:sub(at + math.random(0, 1)) end
     local whole, lazy = F.json_object(text), F.lazy_json_object(text)
-    if not whole ~= not lazy then equal(text, "judged alike") end
+    if (whole == nil) ~= (lazy == nil) then equal(text, "judged alike") end
     if getmetatable(lazy) then
       lazy_ones = lazy_ones + 1
       for _ = 1, 3 do
