@@ -33,15 +33,16 @@ async function lockCertificates(pod: Pod): Promise<Socket> {
         .map((name) => `new ssl cert ${name}`)
         .join('; '),
     );
-  const reader = connect({ path: pod.workerSocket });
-  reader.pause();
-  await once(reader, 'connect');
-  reader.write('show ssl cert\n');
-  await until(
-    async () => (await runtimeCommand(pod.workerSocket, 'show ssl cert')).includes('currently locked'),
-    { what: 'certificates are locked' },
-  );
-  return reader;
+  const list = async (): Promise<Socket | false> => {
+    const reader = connect({ path: pod.workerSocket });
+    reader.write('show ssl cert\n');
+    // An earlier question would take the lock from this client.
+    await once(reader, 'readable');
+    if ((await runtimeCommand(pod.workerSocket, 'show ssl cert')).includes('currently locked')) return reader;
+    reader.destroy();
+    return false;
+  };
+  return await until(list, { what: 'certificates are locked' });
 }
 
 forNewestAnd('3.0', ({ binary }) => {

@@ -89,7 +89,12 @@ forNewestAnd('3.0', ({ binary }) => {
       'open',
       'watched waf=detected:941100,941110,941160,941390',
     ];
-    await expect.poll(log, POLL).toEqual(expect.arrayContaining(lines));
+    // HAProxy drops a line of its log while another thread writes one, so the requests are repeated.
+    const logAfterRequests = async () => {
+      for (const query of sent) for (const name of ['shop', 'open', 'watched']) await get(name, query);
+      return log();
+    };
+    await expect.poll(logAfterRequests, POLL).toEqual(expect.arrayContaining(lines));
     expect(await readFile(engine.logFile, 'utf8')).toContain('[id "942100"]');
 
     const reloads = await site.reloads();
